@@ -5,7 +5,7 @@
 
 import { plugins, protocols, traces, version } from '../../pkg/wasm/protocols.js';
 import { fetchFile } from './files.js';
-import { argumentOf, firstNodesOf, isTrace, whatRuns, withTransport } from './script-text.js';
+import { argumentOf, firstNodesOf, isScript, whatRuns, withTransport } from './script-text.js';
 import { EngineError, LOAD_TIMEOUT_MS, withTimeout } from './engine-error.js';
 
 export { version };
@@ -45,7 +45,7 @@ function coresOf(protocol) {
  * @param {string} [over] - the transport to use if the script names none
  */
 export function coreOf(script, over) {
-  if (isTrace(script)) return traces.key;
+  if (!isScript(script)) return traces.key;
   const { protocol, transport = over } = whatRuns(script);
   const [first, ...others] = coresOf([protocol, cards[0]?.key].find((key) => coresOf(key).length > 0));
   return (others.find((core) => core.transport === transport) ?? first)?.key ?? '';
@@ -149,7 +149,7 @@ export async function loadCustomCore(given) {
 export function isForCustomCore(custom, script) {
   const { protocol } = whatRuns(script);
   const isNamed = (/** @type {{key: string}} */ { key }) => key === protocol;
-  return !isTrace(script) && (custom.cards.some(isNamed) || !cards.some(isNamed));
+  return isScript(script) && (custom.cards.some(isNamed) || !cards.some(isNamed));
 }
 
 /**

@@ -33,7 +33,7 @@ import { LabError, guarded } from './error.js';
 import { explaining } from './explaining.js';
 import { RULE_RESULTS, SCENARIOS, TOURS, fetchFile } from './files.js';
 import { pluginFor } from './plugins.js';
-import { hasRecording, isTrace, nodesOf } from './script-text.js';
+import { hasRecording, isScript, nodesOf } from './script-text.js';
 import { linesWithout, parserOf, textOf } from './script.js';
 import { LOAD_TIMEOUT_MS, withTimeout } from './engine-error.js';
 import { withCrashGuard } from './crash-guard.js';
@@ -133,7 +133,7 @@ async function listAt(url) {
 export async function openLab(script, given = {}) {
   // A trace or a recording has no nodes to run, so it needs no workers.
   const options =
-    isTrace(script) || hasRecording(script)
+    !isScript(script) || hasRecording(script)
       ? { ...given, engine: /** @type {const} */ ('in-page'), transport: '' }
       : given;
   if (options.engine === 'in-page') return openWith(script, options);
@@ -168,7 +168,7 @@ async function openWith(script, options) {
     else resetCore(loaded);
   };
   const { settings } = options;
-  const isStored = settings !== undefined && settings !== '' && !isTrace(text);
+  const isStored = settings !== undefined && settings !== '' && isScript(text);
   /** @type {{script: string, warnings: string[]}} */
   const restored = isStored
     ? guarded(() => loaded.glue.restoreScript(text, settings, options.seed))
@@ -208,7 +208,7 @@ async function openWith(script, options) {
       !plugin?.source.wasm &&
       setup.module !== 'trace' && { follower: followerOf(core, setup, plugin?.program) }),
     ...(plugin && { pluginFailure: plugin.glue.pluginFailure, pluginWarnings: plugin.glue.pluginWarnings }),
-    settingsOf: (script) => (isTrace(script) ? '' : guarded(() => loaded.glue.settingsOf(script))),
+    settingsOf: (script) => (isScript(script) ? guarded(() => loaded.glue.settingsOf(script)) : ''),
     ...parser,
     startFrame: () => core.startFrame(),
     parseMoment: (text) => loaded.glue.parseMoment(text),

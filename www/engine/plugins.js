@@ -8,7 +8,7 @@ import { cards } from './cores.js';
 import { EngineError, withTimeout } from './engine-error.js';
 import { LabError } from './error.js';
 import { pluginFiles } from './plugin-files.js';
-import { isTrace, whatRuns } from './script-text.js';
+import { isScript, whatRuns } from './script-text.js';
 
 /** @typedef {import('./messages.js').Plugin} Plugin */
 /**
@@ -34,7 +34,7 @@ export async function pluginFor(script, given) {
   const { protocol } = whatRuns(script);
   const isGiven = typeof given === 'object' && cards.every(({ key }) => key !== protocol);
   const source = isGiven ? given : SHIPPED.find(({ shipped }) => shipped === protocol);
-  if (!source || isTrace(script)) return null;
+  if (!source || !isScript(script)) return null;
   // A failure belongs to the runs that have met it, and may have stopped their instance for good.
   const earlier = await loaded.get(source)?.catch(() => null);
   if (earlier && !earlier.glue.pluginFailure()) return earlier;

@@ -134,31 +134,21 @@ export function fixOf(script) {
 /** Replaces the rule of a verdict that names a single one. @param {string} script @param {string[]} rules */
 export const withFix = (script, rules) => script.replace(/^(verdict .*fixed by )\w+$/m, `$1${rules.join(', ')}`);
 
-/** Blanks, and comments that start with `//`, `#`, `\*`, `/*` or `(*`. */
-const COMMENTS = /(?:\s|(?:\/\/|#|\\\*)[^\n]*\n|\/\*(?:(?!\*\/).)*\*\/|\(\*(?:(?!\*\)).)*\*\))*/s.source;
-/** A line of TLC behind a logger's prefix. */
-const LOGGED_TLC = /^[^"\r\n]*(@!@!@|State \d+: +<| is violated by the initial state:)/m;
-
-/** JSON or a TLA+ sequence, also in a Markdown fence; an event of etcd's raft; a state of TLC; Quint's or Apalache's text. */
-const TRACE_SIGNS = [
-  new RegExp(`(^|(^|[\\r\\n])[ \\t\\ufeff]*(\`\`\`|~~~)[^\\r\\n]*[\\r\\n])${COMMENTS}([{[]|<<)`, 's'),
-  /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m,
-  /^[ \t\ufeff]*((State )?\d+: +<|(Error: )?(Invariant|Property) .* is violated by the initial state:[ \t]*$)/m,
-  /^[ \t\ufeff]*(\[State \d+\]|State\d+ ==|Check the trace in:|---- MODULE .*_TE?Trace)/m,
-];
+/** The keywords that a script can begin with. */
+const KEYWORDS = 'title protocol transport nodes seed rules params network run at every expect verdict'.split(' ');
+/** The first word outside a comment. `(?=.)\s` is a blank within a line. */
+const FIRST_WORD = /^(?:(?=.)\s)*([^\s#]+)/m;
+/** A line that names a protocol or nodes. In a trace, a variable with such a name is followed by a sign. */
+const HEAD_LINE = /^(?:(?=.)\s)*(protocol|nodes)[ \t]+[\p{L}\p{N}(]/mu;
 
 /**
- * Whether a text is another tool's trace or a history, and not a script. Rust's `is_trace` has the same rule.
- * @param {string} script
+ * Whether a text is a script, even an empty or invalid one. Any other text goes to the trace module, which knows the
+ * formats of other tools and says what is wrong.
+ * @param {string} text
  */
-export function isTrace(script) {
-  if (LOGGED_TLC.test(script) && !/^[ \t\ufeff]*(protocol|nodes)(?!\S)/m.test(script)) return true;
-  return TRACE_SIGNS.some((sign) => sign.test(script)) || isHistory(script);
-}
-
-/** Whether a text that is not JSON is one of Jepsen's histories, like `is_history` in Rust. @param {string} text */
-function isHistory(text) {
-  return /(^|[\s{]):(invoke|nemesis|process)/.test(text) && !/^[ \t\ufeff]*protocol(?!\S)/m.test(text);
+export function isScript(text) {
+  const first = FIRST_WORD.exec(text)?.[1];
+  return first === undefined || [...KEYWORDS, ...TABLE_KEYWORDS].includes(first) || HEAD_LINE.test(text);
 }
 
 // Links and saved runs.

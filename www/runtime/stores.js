@@ -1,6 +1,7 @@
 /** The stores that come with the runtime. */
 
 import { checkText } from './checks.js';
+import { connect } from './indexed-db.js';
 
 /** @import { Store } from './types/runtime.js' */
 
@@ -47,11 +48,12 @@ export function memoryStore() {
 }
 
 const ENTRIES = 'entries';
+/** A write must be on the disk before its step's outputs leave. */
+const DURABLE = /** @type {const} */ ({ autoIncrement: true, durability: 'strict' });
 /** After a reload, the browser takes a moment to release the locks of the page before. */
 const LOCK_WAIT_MS = 3000;
 
 /**
- * It uses IndexedDB directly, because idb-keyval cannot ask for strict durability.
  * @param {string} database
  * @returns {Store}
  */
@@ -59,23 +61,22 @@ export function indexedDbStore(database) {
   checkText('name of the database', database);
   if (!globalThis.indexedDB) throw new Error('There is no IndexedDB here. Use another store.');
   if (!navigator.locks) throw new Error('This store needs Web Locks, so the page has to be on HTTPS or localhost.');
-  /** @type {IDBDatabase | undefined} */
+  /** @type {import('./indexed-db.js').Connection | undefined} */
   let connection;
   /** @type {(() => void) | undefined} */
   let unlock;
 
-  /** @template T @param {IDBTransactionMode} mode @param {(entries: IDBObjectStore) => IDBRequest<T>} work */
-  async function transact(mode, work) {
-    connection ??= await connect(database);
-    return transactOn(connection, mode, work);
+  /** @type {import('./indexed-db.js').Connection['transact']} */
+  async function transact(mode, request) {
+    connection ??= await connect(database, ENTRIES, DURABLE);
+    return connection.transact(mode, request);
   }
 
   async function peek() {
-    const own = await connect(database, false).catch((error) => {
+    const own = await connect(database, ENTRIES, { mustExist: true }).catch((error) => {
       if (error?.name !== 'AbortError') throw error;
     });
-    if (!own) return [];
-    return transactOn(own, 'readonly', (entries) => entries.getAll()).finally(() => own.close());
+    return own ? readAll(own.transact).finally(own.close) : [];
   }
 
   /** @returns {Placement} */
@@ -95,16 +96,13 @@ export function indexedDbStore(database) {
         // Only a start may reconnect. A node whose database was deleted must fail, and not continue in an empty one.
         connection?.close();
         connection = undefined;
-        return transact('readonly', (entries) => entries.getAll());
+        return readAll(transact);
       },
       async append(entry) {
-        await transact('readwrite', (entries) => entries.add(entry));
+        await transact('readwrite', (entries) => [entries.add(entry)]);
       },
       async replace(entry) {
-        await transact('readwrite', (entries) => {
-          entries.clear();
-          return entries.add(entry);
-        });
+        await transact('readwrite', (entries) => [entries.clear(), entries.add(entry)]);
       },
       close() {
         connection?.close();
@@ -132,39 +130,8 @@ function lock(database) {
   });
 }
 
-/** @param {string} database @param {boolean} creates - otherwise a missing one is an `AbortError` @returns {Promise<IDBDatabase>} */
-function connect(database, creates = true) {
-  return new Promise((resolve, reject) => {
-    const opening = indexedDB.open(database, 1);
-    opening.onupgradeneeded = () => {
-      if (creates) opening.result.createObjectStore(ENTRIES, { autoIncrement: true });
-      else opening.transaction?.abort();
-    };
-    opening.onerror = (event) => {
-      // Firefox would also raise it as an error of the page.
-      event.preventDefault();
-      reject(opening.error);
-    };
-    opening.onsuccess = () => {
-      opening.result.onversionchange = () => opening.result.close();
-      resolve(opening.result);
-    };
-  });
-}
-
-/** @template T @param {IDBDatabase} connection @param {IDBTransactionMode} mode @param {(entries: IDBObjectStore) => IDBRequest<T>} work @returns {Promise<T>} */
-function transactOn(connection, mode, work) {
-  const transaction = connection.transaction(ENTRIES, mode, { durability: 'strict' });
-  const request = work(transaction.objectStore(ENTRIES));
-  // WebKit freezes a page that is left with a transaction open, and then blocks the database.
-  transaction.commit();
-  return new Promise((resolve, reject) => {
-    transaction.oncomplete = () => {
-      // Chromium delivers a large value after its transaction has completed.
-      if (request.readyState === 'done') resolve(request.result);
-      else request.onsuccess = () => resolve(request.result);
-    };
-    request.onerror = () => reject(transaction.error ?? request.error);
-    transaction.onabort = () => reject(transaction.error ?? new Error('The transaction was aborted.'));
-  });
+/** @param {import('./indexed-db.js').Connection['transact']} transact @returns {Promise<string[]>} */
+async function readAll(transact) {
+  const [all] = await transact('readonly', (entries) => [entries.getAll()]);
+  return all;
 }

@@ -24,7 +24,6 @@ const PAGE_ENTRIES = ['page/lab-page.js', 'early.js'];
  * @type {Record<string, string[]>}
  */
 const LIBRARIES = {
-  'idb-keyval': ['idb-keyval'],
   codemirror: [
     ...['autocomplete', 'commands', 'language', 'state', 'view'].map((name) => `@codemirror/${name}`),
     '@lezer/highlight',
@@ -150,7 +149,6 @@ async function bundlePage() {
   await bundle({ entryPoints: [path.join(WWW, 'page', 'course.js')], outdir: PAGE });
   writeFileSync(path.join(PAGE, 'course.html'), courseHtml());
   // The licences must be distributed with the code.
-  copyFileSync(path.join(ROOT, 'node_modules', 'idb-keyval', 'LICENCE'), path.join(PAGE, 'LICENCE-idb-keyval'));
   copyFileSync(
     path.join(ROOT, 'node_modules', '@codemirror', 'view', 'LICENSE'),
     path.join(PAGE, 'LICENCE-codemirror'),

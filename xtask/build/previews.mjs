@@ -89,7 +89,7 @@ async function openBuiltIn(key) {
 
 /**
  * @param {import('../../www/engine/drive.js').Core} core
- * @param {object} glue - the exports of its module
+ * @param {import('../../www/engine/messages.js').Parser} glue - the exports of its module
  * @returns {{'': Preview} & Record<string, Preview>} by the values of `start-at`
  */
 export function previewsOf(core, glue) {

@@ -73,10 +73,9 @@ async function actByHand(page) {
 /** Replaces the text of the only stored run. @param {Page} page @param {string} text */
 async function spoil(page, text) {
   await page.evaluate(async (garbage) => {
-    const { createStore, entries, set } = await import('/pkg/lib/idb-keyval.js');
-    const store = createStore('consensus-lab', 'runs');
-    const [[key, entry]] = await entries(store);
-    await set(key, { ...entry, text: garbage, savedAt: Date.now() }, store);
+    const { keys, values, put } = await import('/tests/support/browser/run-database.js');
+    const [[key], [entry]] = [await keys(), await values()];
+    await put({ [key]: { ...entry, text: garbage, savedAt: Date.now() } });
   }, text);
 }
 

@@ -13,8 +13,6 @@ async function withTexts({ browser, url }, check) {
   const page = await browser.newPage();
   await page.goto(`${url}/tests/data/pages/blank.html`);
   await page.evaluate((sizes) => {
-    const textContent = JSON.stringify({ imports: { 'idb-keyval': '/pkg/lib/idb-keyval.js' } });
-    document.head.append(Object.assign(document.createElement('script'), { type: 'importmap', textContent }));
     const word = () => Math.random().toString(36).slice(2);
     window.texts = sizes.map((size) => Array.from({ length: size / 10 }, word).join(''));
   }, SIZES);

@@ -144,8 +144,10 @@ function keepExports() {
 
 /** Runs in the page: all that the browser has stored. */
 async function stored() {
-  const { createStore, values } = await import('/lib/idb-keyval.js');
-  const runs = await values(createStore('consensus-lab', 'runs'));
+  const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+  const request = indexedDB.open('consensus-lab');
+  request.onupgradeneeded = () => request.result.createObjectStore('runs');
+  const runs = await done((await done(request)).transaction('runs').objectStore('runs').getAll());
   return JSON.stringify([runs, { ...localStorage }, { ...sessionStorage }, history.state]);
 }
 

@@ -61,8 +61,8 @@ for (const { release, records } of sampled(releases, (one) => ['10e1b73', '60552
     const record = records.find(({ shows }) => shows.branches.length > 1);
     const page = await open('/tests/data/pages/blank.html');
     await page.evaluate(async (text) => {
-      const { createStore, set } = await import('/pkg/lib/idb-keyval.js');
-      await set('run', text, createStore('consensus-lab', 'runs'));
+      const { put } = await import('/tests/support/browser/run-database.js');
+      await put({ run: text });
       localStorage.setItem('consensus-lab.stored', 'yes');
     }, record.text);
     await page.goto(url + PAGE);
@@ -78,8 +78,8 @@ for (const { release, records } of sampled(releases, (one) => ['10e1b73', '60552
     const page = await open('/tests/data/pages/blank.html');
     await page.evaluate(
       async (values) => {
-        const { createStore, setMany } = await import('/pkg/lib/idb-keyval.js');
-        await setMany(Object.entries(values), createStore('consensus-lab', 'runs'));
+        const { put } = await import('/tests/support/browser/run-database.js');
+        await put(values);
         localStorage.setItem('consensus-lab.stored', 'yes');
       },
       { run: null, aside: aside.text, refused: { thing: refused.text, words: 'It was refused.' } },
@@ -101,8 +101,8 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
     const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
     const page = await open('/tests/data/pages/blank.html');
     await page.evaluate(async ({ runs, localStorage: settings }) => {
-      const { createStore, setMany } = await import('/pkg/lib/idb-keyval.js');
-      await setMany(Object.entries(runs), createStore('consensus-lab', 'runs'));
+      const { put } = await import('/tests/support/browser/run-database.js');
+      await put(runs);
       Object.assign(localStorage, settings);
     }, stored);
     await page.goto(url + PAGE);

@@ -32,7 +32,8 @@ const known = (changed) => ({
   others: 0,
   found: null,
   summary: 'No counterexample found.',
-  report: { details: [], sampling: { runs: 1_000 } },
+  report: { details: [], sampling: { runs: 1_000 }, otherRules: [], settings: [] },
+  conclusion: { verdict: 'held' },
   ...changed,
 });
 const line = (/** @type {string} */ words) => ({ words, sentence: '', without: '' });

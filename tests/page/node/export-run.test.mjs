@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { toItf } from '../../support/checker.mjs';
-import { isTrace } from '../../../www/engine/script-text.js';
+import { isScript } from '../../../www/engine/script-text.js';
 import { csvOf, jsonLinesOf, mermaidOf, shiVizOf } from '../../../www/page/share/export-run.js';
 import { openLab } from '../../support/core.mjs';
 import { readCsv } from '../../support/csv.mjs';
@@ -109,16 +109,17 @@ test('the CSV of a trace has its first state, whole cells and no times', async (
 test('a log with text before its events opens as a trace, and a comment in a script is no event', async () => {
   const log = sample('cases/etcd-prefixed.log');
   assert.equal((await openLab(log)).status().frames, 2);
-  assert.equal(isTrace(`protocol raft\n# ${log.split('\n')[0]}\n`), false);
-  assert.equal(isTrace('An example execution:\n\n[State 0] { n: 0 }\n'), true);
-  assert.equal(isTrace('---- MODULE counterexample ----\nState0 == n = 0\n'), true);
-  assert.equal(isTrace('TLC2\nState 1: <Initial predicate>\n/\\ n = 0\n'), true);
-  assert.equal(isTrace('State 1: <Initial\npredicate>\n/\\ n = 0\n'), true);
+  assert.equal(isScript(`protocol raft\n# ${log.split('\n')[0]}\n`), true);
+  assert.equal(isScript('An example execution:\n\n[State 0] { n: 0 }\n'), false);
+  assert.equal(isScript('---- MODULE counterexample ----\nState0 == n = 0\n'), false);
+  assert.equal(isScript('TLC2\nState 1: <Initial predicate>\n/\\ n = 0\n'), false);
+  assert.equal(isScript('State 1: <Initial\npredicate>\n/\\ n = 0\n'), false);
   for (const start of ['', '// a\r\n# b\n', '/* a\nb */ (* c *)', 'See:\n```\n\\* a\n']) {
-    for (const value of ['{"states": []}', '<<[n |-> 0]>>']) assert.equal(isTrace(start + value), true, start + value);
+    for (const value of ['{"states": []}', '<<[n |-> 0]>>'])
+      assert.equal(isScript(start + value), false, start + value);
   }
-  assert.equal(isTrace('12:00:01 State 7: <Inc>\n12:00:01 n = 0\n'), true);
-  assert.equal(isTrace('# [1] State 7: <Inc>\nnodes a b\n'), false);
-  assert.equal(isTrace(':nemesis\t:info\t:start\tnil\n'), true);
-  assert.equal(isTrace('See:\n```json\n{"states": []}\n```\n'), true);
+  assert.equal(isScript('12:00:01 State 7: <Inc>\n12:00:01 n = 0\n'), false);
+  assert.equal(isScript('# [1] State 7: <Inc>\nnodes a b\n'), true);
+  assert.equal(isScript(':nemesis\t:info\t:start\tnil\n'), false);
+  assert.equal(isScript('See:\n```json\n{"states": []}\n```\n'), false);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { whatRuns, withTransport } from '../../../www/engine/script-text.js';
+import { isScript, whatRuns, withTransport } from '../../../www/engine/script-text.js';
 
 test('the protocol and transport lines are parsed', () => {
   assert.deepEqual(whatRuns('title transport x\nprotocol raft\ntransport sockets # bytes\n'), {
@@ -31,4 +31,18 @@ test('the default transport needs no line', () => {
   assert.equal(withTransport('protocol raft\ntransport sockets\nnodes b', ''), 'protocol raft\nnodes b');
   assert.equal(withTransport('protocol raft\n\ttransport\tsockets', ''), 'protocol raft\n');
   assert.equal(withTransport('transports x\n# transport sockets\n', ''), 'transports x\n# transport sockets\n');
+});
+
+test('a script is recognised even if it is empty, unfinished or misspelt', () => {
+  for (const text of [
+    '',
+    '# only a comment\n',
+    '\ufeff  run 5s',
+    'protocol',
+    'tilte x\r\n nodes Aïcha',
+    'x\nprotocol 2pc',
+  ])
+    assert.equal(isScript(text), true, text);
+  for (const text of ['hello', 'State 1: <Init>\nnodes = {a}', '<<[\n  nodes |-> {}]>>', 'Error\n\tat tlc2.TLC.main'])
+    assert.equal(isScript(text), false, text);
 });

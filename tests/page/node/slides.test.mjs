@@ -36,8 +36,8 @@ test('a failure’s slide is followed by its chain, as text', () => {
   const chain = [
     { frame: 3, timeMs: 100, text: 'a <votes>.', detail: '', instead: 'With the rule on, <it> refuses.' },
     { frame: 4, timeMs: 200, text: 'b wins.', detail: '', instead: '' },
-  ];
-  const explanation = { headline: 'Two <leaders>', chain };
+  ].map((event) => ({ ...event, lastFrame: event.frame, lastTimeMs: event.timeMs }));
+  const explanation = { headline: 'Two <leaders>', chain, shortChain: chain, steps: [], rules: [] };
   const slide = { time: '0.20 s', sentence: 'b wins.', table: '', columns: 1, picture: '', notes: [], explanation };
   const text = toSlides({ title: 'Votes', link: '', slides: [slide] }, '');
   assert.match(

@@ -67,7 +67,7 @@ test('the state always has the columns that are read, and lists the cells that f
 
 test('each of a thousand rows is on its page, and on a slide as text', () => {
   const steps = Array.from({ length: 1000 }, (_, index) => step(index + 1, [change('log', '', '<x>')]));
-  const explanation = { headline: 'Two leaders', steps, reads: [], stepsSummary: '' };
+  const explanation = { headline: 'Two leaders', steps, reads: [], rules: [], stepsSummary: '' };
   const rows = stepRows(explanation, 0);
   assert.deepEqual(
     [0, 500, 501, 2000].map((frame) => Object.values(pageOf({ rows, frame })).join()),

@@ -19,9 +19,8 @@ const isReady = (element) => element.hasAttribute('ready') && !document.querySel
 
 /** Whether IndexedDB has a run that contains this text. @type {Query} */
 async function isStored(_, wanted) {
-  const { createStore, values } = await import('/pkg/lib/idb-keyval.js');
-  window.storedRuns ??= createStore('consensus-lab', 'runs');
-  return (await values(window.storedRuns)).some(({ text }) => text.includes(wanted));
+  const { values } = await import('/tests/support/browser/run-database.js');
+  return (await values()).some(({ text }) => text.includes(wanted));
 }
 
 /** What a reload has to keep. @type {Query} */

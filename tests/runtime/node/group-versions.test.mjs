@@ -46,7 +46,8 @@ describe('a group', { concurrency: true }, () => {
       const [transport, members, problems] = [createBus(), ['a', 'b'], []];
       const a = await join(context, { name: 'a', members, transport }, problems);
       await a.set('x', 1);
-      await assert.rejects(join(context, { name: 'b', members, transport: rewriting(transport, fields) }), reason);
+      const other = { name: 'b', members, transport: rewriting(transport, fields), timeoutMs: 1000 };
+      await assert.rejects(join(context, other), reason);
       assert.match(refusals(problems)[0], reason);
       const b = await join(context, { name: 'b', members, transport });
       assert.equal(b.get('x'), 1);

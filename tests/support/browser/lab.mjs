@@ -446,8 +446,8 @@ export async function drop(page, text, others = []) {
 /** The texts of the runs that are stored in the browser. @param {Page} page @returns {Promise<string[]>} */
 export function storedRuns(page) {
   return page.evaluate(async () => {
-    const { createStore, values } = await import('/pkg/lib/idb-keyval.js');
-    return (await values(createStore('consensus-lab', 'runs'))).map((entry) => entry.text);
+    const { values } = await import('/tests/support/browser/run-database.js');
+    return (await values()).map((entry) => entry.text);
   });
 }
 

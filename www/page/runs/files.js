@@ -64,7 +64,7 @@ function pauseAtFailure(element) {
 export async function openServedRun(page, refusal) {
   const { src } = page.runs.shown().element;
   const text = await fetch(src)
-    .then((response) => readText(response, src))
+    .then(async (response) => readText(await response.blob(), src))
     .catch(() => '');
   if (!isSavedRun(text)) return page.editor.showError(refusal);
   await openSavedRun(page, text).catch(({ message }) => page.drawers.showError(message));

@@ -43,7 +43,7 @@ export async function followServedScript(page) {
 async function read(src) {
   try {
     const response = await fetch(src, { cache: 'no-store' });
-    return response.ok ? await readText(response, src) : null;
+    return response.ok ? await readText(await response.blob(), src) : null;
   } catch {
     return null;
   }

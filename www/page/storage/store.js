@@ -1,6 +1,6 @@
 /**
- * The runs that are stored in the browser, one IndexedDB entry each. `idb-keyval` is loaded on first use. Errors have
- * messages that complete a sentence for the user.
+ * The runs that are stored in the browser, one IndexedDB entry each. Errors have messages that complete a sentence for
+ * the user.
  */
 
 /**
@@ -23,36 +23,30 @@ const UNWRITTEN = 'consensus-lab.unwritten.';
 /** The sessionStorage key under which version 0.1.0 kept such a run. */
 const OLD_UNWRITTEN = 'consensus-lab.last';
 
-/** @type {Promise<{library: typeof import('idb-keyval'), store: import('idb-keyval').UseStore}> | null} */
-let opening = null;
+/** @typedef {import('../../runtime/indexed-db.js').Connection} Connection */
 
-/**
- * Runs one transaction, and resolves with the results of its requests when it is complete.
- * @param {IDBTransactionMode} mode
- * @param {(runs: IDBObjectStore) => IDBRequest[]} request - makes all its requests at once
- * @returns {Promise<any[]>}
- */
+/** @type {Promise<Connection> | null} */
+let connecting = null;
+
+/** @type {Connection['transact']} */
 async function transact(mode, request) {
   try {
-    opening ??= import('idb-keyval').then((library) => ({
-      library,
-      store: library.createStore('consensus-lab', 'runs'),
-    }));
-    const { library, store } = await opening;
-    return await store(mode, async (runs) => {
-      const requests = request(runs);
-      // WebKit freezes a page that is left. A transaction that still waits for it would block every later page.
-      runs.transaction.commit();
-      // Chromium delivers a large value after its transaction has completed.
-      const reading = Promise.all(requests.map((one) => library.promisifyRequest(one)));
-      const [results] = await Promise.all([reading, library.promisifyRequest(runs.transaction)]);
-      return results;
+    const connection = await (connecting ?? reconnect());
+    return await connection.transact(mode, request).catch((error) => {
+      // Safari closes a connection without being asked to.
+      if (error?.name !== 'InvalidStateError') throw error;
+      return reconnect().then((again) => again.transact(mode, request));
     });
   } catch (error) {
     // The next operation opens a new connection.
-    opening = null;
+    connecting = null;
     throw new Error(messageOf(error));
   }
+}
+
+function reconnect() {
+  connecting = import('../../runtime/indexed-db.js').then(({ connect }) => connect('consensus-lab', 'runs'));
+  return connecting;
 }
 
 /** The localStorage key that is "no" if the user has disabled saving. */
