@@ -36,7 +36,7 @@ pub fn write_itf(
 ) -> Result<Status, CallError> {
     let text = read_text(path).map_err(|error| refused(path, &error))?;
     let script = match saved_run::parse(&text) {
-        None => as_script(&text),
+        None => saved_run::exported_script(cx, &text).map_or_else(|| as_script(&text), Ok),
         Some(saved) => match saved.and_then(|saved| saved.replay(cx)) {
             Ok(replayed) => {
                 for warning in &replayed.warnings {

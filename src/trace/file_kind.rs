@@ -7,6 +7,9 @@ use super::{embedded, log_lines, other_outputs, starts_like_json, tlc_text, tool
 /// The first words of a saved run.
 pub const SAVED_RUN_MAGIC: &str = "consensus-lab run ";
 
+/// Plug-ins, scripts and documents are recognised by their start, since each test is a pass over it. Any plug-in fits.
+const START_CHARS_MAX: usize = 256 << 10;
+
 /// What a text is meant as. It need not be a valid one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FileKind {
@@ -29,13 +32,15 @@ pub enum FileKind {
 impl FileKind {
     /// The kind of a text.
     pub fn of(text: &str) -> Self {
-        let starts = || text.lines().map(str::split_whitespace).filter_map(|mut words| words.next().zip(words.next()));
+        let start = &text[..text.char_indices().nth(START_CHARS_MAX).map_or(text.len(), |(at, _)| at)];
+        let first_words =
+            || start.lines().map(str::split_whitespace).filter_map(|mut words| words.next().zip(words.next()));
         // In TLA+, “protocol |-> …” is a field of a record.
-        let has_protocol = || starts().any(|(first, second)| first == "protocol" && second != "|->");
-        let has_fence = || text.lines().any(|line| line.trim_start().starts_with("```"));
+        let has_protocol = || first_words().any(|(first, second)| first == "protocol" && second != "|->");
+        let has_fence = || start.lines().any(|line| line.trim_start().starts_with("```"));
         if text.starts_with(SAVED_RUN_MAGIC) {
             Self::SavedRun
-        } else if starts().any(|start| start == ("export", "default")) && !has_fence() {
+        } else if first_words().any(|words| words == ("export", "default")) && !has_fence() {
             Self::Plugin
         } else if has_operations(text) {
             Self::History

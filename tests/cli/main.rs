@@ -300,7 +300,7 @@ fn a_counterexample_is_a_scenario_that_the_rule_fixes() {
         call(&["find", "--json", "--protocol", "raft", "--off", "vote_once", "--timers", "1", "--events", "0"]);
     assert_eq!(output.status.code(), Some(1), "one timeout causes no violation");
     let line: serde_json::Value = serde_json::from_str(&out(&output)).expect("it is JSON");
-    assert_eq!((&line["kind"], &line["ending"], &line["version"]), (&"find".into(), &"none".into(), &1.into()));
+    assert_eq!((&line["kind"], &line["ending"], &line["version"]), (&"find".into(), &"none".into(), &2.into()));
     assert!(line["start"]["script"].as_str().is_some_and(|script| script.contains("nodes      a b c\n")), "{line}");
     assert_eq!(line["bounds"]["budgets"][0], serde_json::json!(["timers", 1]));
     assert_eq!(line["bounds"]["properties"][0], "election_safety");

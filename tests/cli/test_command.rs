@@ -112,7 +112,7 @@ fn a_saved_failure_that_does_not_play_is_an_error() {
     let handwritten = FOUND.replace("Untitled: one_leader breaks", "The election breaks");
     for (code, script, message) in [
         (STARTER.to_owned(), &*handwritten, "Line 11: No Vote is in flight"),
-        (STARTER.to_owned(), "\0\0", "The file is binary"),
+        (STARTER.to_owned(), "\0\0", "Line 1, column 1: No line starts with"),
         (STARTER.replace("election", "ballot"), FOUND, "no timer “election”"),
         (STARTER.replace("RequestVote", "Ask"), FOUND, "no message “RequestVote”"),
         (STARTER.replace("one_leader", "unique"), FOUND, "“one_leader”"),

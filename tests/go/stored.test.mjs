@@ -32,6 +32,6 @@ for (const release of releases().filter((one) => one.has('go.json'))) {
     assert.equal(JSON.parse(played.stdout.split('\n')[0]).explanation.frame, frame);
 
     const report = check(folder);
-    assert.deepEqual([report.saved[0].status, report.runs, report.failure.property], ['fails', 0, property]);
+    assert.deepEqual([report.saved[0].status, report.runs, report.failures[0].property], ['fails', 0, property]);
   });
 }

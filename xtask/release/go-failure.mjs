@@ -34,10 +34,10 @@ function write(file, content) {
 /**
  * A module takes a megabyte, so a release shares an earlier one's while the interface is the same: the failure has the
  * same version, and that module plays it with the same result.
- * @param {string} saved - the failure's folder @param {{frame: number, words: string}} failure @param {string} scratch
+ * @param {string} saved - the failure's folder @param {{frame: number, message: string}} failure @param {string} scratch
  * @returns {Promise<string | undefined>} the name of that release
  */
-async function releaseWithModule(saved, { frame, words }, scratch) {
+async function releaseWithModule(saved, { frame, message }, scratch) {
   const { version } = JSON.parse(readFileSync(path.join(saved, 'failure.json'), 'utf8'));
   for (const release of releases()) {
     const packed = path.join(release.folder, 'go', 'node.wasm.br');
@@ -46,7 +46,7 @@ async function releaseWithModule(saved, { frame, words }, scratch) {
     write(module, brotliDecompressSync(readFileSync(packed)));
     const args = ['run', '--json', '--explain', '--plugin', module, 'run.txt'];
     const { output } = await run(await commandLine(), args, { mode: 'quiet', cwd: saved });
-    if (output.includes(words) && jsonLines(output)[0].explanation?.frame === frame) return release.name;
+    if (output.includes(message) && jsonLines(output)[0].explanation?.frame === frame) return release.name;
   }
   return undefined;
 }
@@ -62,16 +62,16 @@ export async function writeGoFailure(folder) {
     const env = { CONSENSUS_LAB_CACHE: path.join(scratch, 'cache') };
     const { status, output } = await run(program, ['go', '--json', '--runs', '80'], { mode: 'quiet', cwd, env });
     if (status !== 1) throw new Stop(`The command go did not find the toy's bug.\n${output}`);
-    const report = JSON.parse(output);
-    const saved = path.dirname(report.failure.scriptFile);
-    const moduleOf = await releaseWithModule(saved, report.failure, scratch);
+    const [failure] = JSON.parse(output).failures;
+    const saved = path.dirname(failure.scriptFile);
+    const moduleOf = await releaseWithModule(saved, failure, scratch);
     for (const name of readdirSync(saved)) {
       if (moduleOf && name.endsWith('.wasm')) continue;
       const bytes = readFileSync(path.join(saved, name));
       if (name.endsWith('.wasm')) write(path.join(folder, 'go', `${name}.br`), brotliCompressSync(bytes));
       else write(path.join(folder, 'go', name), bytes);
     }
-    const { property, frame, words } = report.failure;
+    const { property, frame, message: words } = failure;
     const recorded = { repository, moduleOf, property, frame, words };
     write(path.join(folder, 'go.json'), `${JSON.stringify(recorded, null, 1)}\n`);
   });

@@ -111,7 +111,7 @@ fn words_that_are_no_phrase_still_find_their_step_with_a_warning() {
     assert_eq!(frames(&["crashes c"]), frames(&["crash c"]));
     let warning = warnings("crashes c");
     assert!(warning.starts_with("Line 9: “crashes c” is not a phrase") && warning.contains("“c crashes"), "{warning}");
-    // A release read this as words, and found them before the crash.
+    // Read loosely, these are words that occur before the crash.
     let story = tables("table T\nwhen at end\ntable U\nwhen crash c\n").expect("a loose `when` is accepted");
     assert!(story[0].warnings[0].message.starts_with("“at end” is not a time that fits"), "{story:?}");
 }

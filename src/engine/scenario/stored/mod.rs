@@ -5,8 +5,9 @@
 //! differently into the script. The result is an ordinary script: it can be shown, edited and shared again.
 //!
 //! The parser knows only the current language. Whatever else stored data may say is translated here: `old_words` has the
-//! renamed words, and `origin` marks the scripts that a search wrote.
+//! renamed words, `old_answers` the reworded answers, and `origin` marks the scripts that a search wrote.
 
+mod old_answers;
 mod old_words;
 mod origin;
 mod settings;
@@ -105,13 +106,18 @@ pub fn restore_script_with(
     }
     restored.pin(&current, &recorded);
     restored.read_leniently(registry)?;
-    restored.script = with_origin(name_peers(registry, restored.script, seed));
+    restored.script = with_origin(translate_by_playing(registry, restored.script, seed));
     Ok(restored)
 }
 
 /// Prepares a script that was stored without its settings, as that of an ITF export is.
 pub fn restore_words(registry: &Registry, script: &str) -> String {
-    with_origin(name_peers(registry, translate_lines(script), None))
+    let script = translate_lines(script);
+    // Only a valid script is known to be small enough to take apart.
+    if read_with(registry, &script, None).is_err() {
+        return script;
+    }
+    with_origin(translate_by_playing(registry, script, None))
 }
 
 /// Prepares the saved failure of a plug-in. Its lines keep their numbers, since messages refer to the user's file.
@@ -124,16 +130,22 @@ pub fn restore_failure(script: &str) -> String {
 
 fn translate_lines(script: &str) -> String {
     let protocol = protocol_of(script);
-    let lines: Vec<String> = script.split('\n').map(|line| old_words::translate_line(protocol, line)).collect();
-    lines.join("\n")
+    let mut translated = String::new();
+    for (index, line) in script.split('\n').enumerate() {
+        if index > 0 {
+            translated.push('\n');
+        }
+        translated += &old_words::translate_line(protocol, line);
+    }
+    translated
 }
 
-fn name_peers(registry: &Registry, mut script: String, seed: Option<u64>) -> String {
+fn translate_by_playing(registry: &Registry, mut script: String, seed: Option<u64>) -> String {
     for _ in 0..PER_PEER_ACTIONS_MAX {
         let Some(translated) = old_words::with_next_peer_named(registry, &script, seed) else { break };
         script = translated;
     }
-    script
+    old_answers::with_partial_texts(registry, &script, seed).unwrap_or(script)
 }
 
 /// The mark goes into the leading comment, which the script of a branch keeps.

@@ -1,5 +1,6 @@
 //! Words that stored data may have and the parser does not know, with their translation into the current ones.
 
+use super::old_answers::with_whole_text;
 use super::{head_of, protocol_of};
 use crate::model::Presentation;
 use crate::registry::Registry;
@@ -19,11 +20,6 @@ const TIMERS: [(&str, &str, &str); 1] = [("raft", "answer:0", "answer:pending")]
 /// Timers that became one timer per peer, named `WORD:PEER`: the protocol and the word. The word alone stands for the
 /// first of them that is running, so only a run can translate it.
 const PER_PEER_TIMERS: [(&str, &str); 1] = [("itchain", "redial")];
-
-/// A line for each reworded part of an answer: the current text, a tab, and the old text.
-const REWORDED_ANSWERS: &str = include_str!("reworded-answers.tsv");
-/// The protocols that give those answers. A plug-in may well use one of the old texts as its own.
-const REWORDING_PROTOCOLS: [&str; 4] = ["raft", "watercraft", "itchain", "pocket"];
 
 const TIMER_VERBS: [&str; 3] = ["force", "hold", "release"];
 
@@ -49,13 +45,13 @@ pub fn restore_action<P: Presentation>(world: &World<P>, line: &str) -> String {
     translated.unwrap_or_else(|| line.to_owned())
 }
 
-/// Translates all old words of a script's line, except those of per-peer timers.
+/// Translates the old words of a script's line that need no run to decide.
 pub(super) fn translate_line(protocol: &str, text: &str) -> String {
     let Some(line) = Line::cut(None, text) else { return text.to_owned() };
     let translated = match line.words[0].text {
         "at" => with_renamed_timer(protocol, text, &line),
-        "when" => with_renamed_timer(protocol, text, &line).or_else(|| with_reworded_answer(protocol, &line)),
-        "expect" => with_renamed_column(protocol, text, &line).or_else(|| with_reworded_answer(protocol, &line)),
+        "when" => with_renamed_timer(protocol, text, &line).or_else(|| with_whole_text(protocol, &line)),
+        "expect" => with_renamed_column(protocol, text, &line).or_else(|| with_whole_text(protocol, &line)),
         _ => None,
     };
     translated.unwrap_or_else(|| text.to_owned())
@@ -127,18 +123,6 @@ fn with_renamed_column(protocol: &str, text: &str, line: &Line<'_>) -> Option<St
     words.take("not");
     let column = words.peek()?;
     Some(replace_word(text, column, current_column(protocol, column.text)?))
-}
-
-/// `lacks` was never compared with the old text.
-fn with_reworded_answer(protocol: &str, line: &Line<'_>) -> Option<String> {
-    let has = |wanted: &str| line.words.iter().any(|word| word.text == wanted);
-    if !REWORDING_PROTOCOLS.contains(&protocol) || !has("answer") || has("lacks") {
-        return None;
-    }
-    let text = line.words.iter().map(|word| word.text).collect::<Vec<_>>().join(" ");
-    let mut pairs = REWORDED_ANSWERS.lines().filter_map(|pair| pair.split_once('\t'));
-    let (current, old) = pairs.find(|(_, old)| text.contains(old))?;
-    Some(text.replacen(old, current, 1))
 }
 
 /// `word` has to be cut from `text`.

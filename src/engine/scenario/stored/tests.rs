@@ -141,6 +141,22 @@ fn a_reworded_answer_and_a_renamed_timer_are_translated() {
     );
 }
 
+#[test]
+fn a_part_of_an_old_answer_is_translated_only_if_the_run_gives_that_answer() {
+    let script = |claim: &str| {
+        format!(
+            "{RAFT}seed 1\nat 1s force no_leader at a\nat 2s transfer to a at a\nrun 3s\n\
+             expect answer transfer to a at a {claim} else \"No\" # why\n"
+        )
+    };
+    let current = "the target must be another voting member";
+    assert_translated(&script("has go"), &script(&format!("has {current}")));
+    assert_translated(&script("starts refused: it must go"), &script(&format!("starts refused: {current}")));
+    for unchanged in ["has must", "has wait", "starts refused: the", "lacks go"] {
+        assert_translated(&script(unchanged), &script(unchanged));
+    }
+}
+
 const REDIALLING: &str = "protocol itchain\nnodes A\nat 1s crash A\nat 2s spawn B through A\nat 4s restart A\nrun 5s\n";
 
 #[test]
