@@ -33,7 +33,7 @@ pub fn card_plan(lab: &mut dyn Lab, request: JsValue) -> Result<JsValue, JsValue
         message_ids: given.numbers("messageIds"),
         own_columns: given.numbers("ownColumns"),
         shared_columns: given.numbers("sharedColumns"),
-        is_told: given.flag("isTold"),
+        is_told: given.flag("isMain"),
         is_failure: given.flag("isFailure"),
         is_mistake: given.flag("isMistake"),
     };

@@ -27,7 +27,7 @@ macro_rules! export_checker {
 
         #[wasm_bindgen(js_class = Checker, wasm_bindgen = $crate::support::wasm_bindgen)]
         impl Checker {
-            /// Starts a search. `kind` is `"hunt"`, `"roads"` or `"knowledge"`.
+            /// Starts a search. `kind` is `"search"`, `"alternatives"` or `"knowledge"`.
             #[wasm_bindgen(constructor)]
             pub fn new(kind: &str, asked: JsValue) -> Result<Checker, JsValue> {
                 install_panic_hook();
@@ -35,11 +35,11 @@ macro_rules! export_checker {
                 let asked = asked
                     .map_err(|error| diagnostic(&Diagnostic::plain(format!("Invalid search request: {error}."))))?;
                 let work = match kind {
-                    "hunt" => Session::find($registry, &asked, 1, None).map(|it| Work::Search(Box::new(it))),
-                    "roads" => Alternatives::with($registry, &asked).map(|it| Work::Alternatives(Box::new(it))),
+                    "search" => Session::find($registry, &asked, 1, None).map(|it| Work::Search(Box::new(it))),
+                    "alternatives" => Alternatives::with($registry, &asked).map(|it| Work::Alternatives(Box::new(it))),
                     "knowledge" => search_knowledge_with($registry, &asked).map(Work::Knowledge),
                     _ => Err(Diagnostic::plain(format!(
-                        "There is no search “{kind}”: expected hunt, roads or knowledge."
+                        "There is no search “{kind}”: expected search, alternatives or knowledge."
                     ))),
                 };
                 work.map(Checker).map_err(|error| diagnostic(&error))

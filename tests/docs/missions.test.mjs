@@ -53,7 +53,7 @@ async function played(mission, isShown) {
 function asked({ script, from, goal, proof, allowed, show }) {
   const isShortest = proof === 'shortest';
   const words = show.map((line) => line.replace(/^at \S+ /, '').replace(/ (at|to) \S+$/, ''));
-  const checker = startChecker('hunt', {
+  const checker = startChecker('search', {
     script: `${script.replace(/^run .*$/m, '')}run ${from}\n`,
     properties: [goal.replace('broken ', '')],
     steps: Object.entries(STEPS).map(([verb, word]) => [word, allowed[verb] ?? 0]),
@@ -181,7 +181,7 @@ test('a counterexample becomes a mission, which its steps win at par', async () 
   const kinds = [];
   for (const question of questions) {
     const ending = question.protocol === 'raft' ? 'shortest' : 'fewest';
-    const checker = startChecker('hunt', question);
+    const checker = startChecker('search', question);
     while (!checker.advance() && checker.known().ending !== ending);
     const { found } = checker.known();
     const mission = { ...missionOf(found, ending, parser), title: 'Found', text: '', hints: [], because: '' };

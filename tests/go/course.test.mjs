@@ -95,7 +95,10 @@ for (const [name, phrase, ...edits] of [
   test(`${name} ends the server, as in labrpc`, () => {
     const { failure } = check(student(...edits));
     assert.equal(failure.property, 'no_panic');
-    assert.ok(failure.message.includes(`${placeOf(CALL)} in copyTo`) && failure.message.includes(phrase), failure.message);
+    assert.ok(
+      failure.message.includes(`${placeOf(CALL)} in copyTo`) && failure.message.includes(phrase),
+      failure.message,
+    );
   });
 }
 

@@ -49,7 +49,10 @@ test('a handler that stalls keeps its hint, and a send in a helper has its calle
     ['80 * time', '900 * time'],
   );
   const { failure } = check(folder, '--part', 'log');
-  assert.ok(failure.message.includes(`(${placeOf('type Entry')}, called from ${placeOf(UNORDERED[0])})`), failure.message);
+  assert.ok(
+    failure.message.includes(`(${placeOf('type Entry')}, called from ${placeOf(UNORDERED[0])})`),
+    failure.message,
+  );
   const head =
     'protocol go-raft\nnodes s0 s1 s2\nspacing 3ms\nnetwork latency=1ms jitter=0ms\nparams stalls=100\nseed 2';
   const input = `${head}\nat 20ms submit 101..102 at s0\nat 300ms submit 103 at s0\nrun 700ms\n`;

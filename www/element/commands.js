@@ -43,7 +43,7 @@ export function createCommands(needs) {
   };
   return async (command) => {
     // A guide chooses its columns without the user.
-    shown.isOpening &&= typeof command !== 'string' && command.do === 'guide-columns';
+    shown.isUntouched &&= typeof command !== 'string' && command.do === 'guide-columns';
     if (typeof command === 'string') {
       menus.hideMenu();
       await actions.act(command);
@@ -130,7 +130,7 @@ function stepping({ lab, exclusive, shown, layout, playback, player, walk, menus
     'all-tables': () => {
       layout.viewMenu.hidePopover();
       const seen = shown.seenTables.get(lab.status().branch);
-      if (seen) Object.assign(seen, { isTold: !seen.isTold, added: [] });
+      if (seen) Object.assign(seen, { showsMain: !seen.showsMain, added: [] });
     },
     // A card's node is acted on at that card.
     'table-node': async ({ node, frame }) => {
@@ -206,7 +206,7 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing 
     'show-steps': async ({ failure }) => {
       const { branch } = lab.status();
       const seen = shown.seenTables.get(branch) ?? { usual: [], extent: '', added: [] };
-      shown.seenTables.set(branch, { ...seen, isTold: true, failure });
+      shown.seenTables.set(branch, { ...seen, showsMain: true, failure });
       Object.assign(shown, { tab: 'over-time', isToolWanted: false, followed: null });
       // Otherwise the sheet would come back over the cards when the steps are left.
       if (!shown.isWide && !shown.isGuided) shown.isExplained = false;
@@ -285,7 +285,7 @@ function viewing({ lab, exclusive, shown, layout }) {
     observe: ({ onDraw, onTools }) => set({ onDraw, onTools }),
     source: ({ draw }) => set({ drawSource: draw }),
     since: ({ frame }) =>
-      set({ isOpening: false, since: { branch: lab.status().branch, frame: lab.status().frame, since: frame } }),
+      set({ isUntouched: false, since: { branch: lab.status().branch, frame: lab.status().frame, since: frame } }),
     relation: ({ relation }) => set({ relation }),
     sheet: ({ sheet }) => set({ sheet }),
     'sheet-node': ({ node }) => set({ sheetNode: node }),
@@ -410,7 +410,7 @@ function tools({ root, signal, lab, exclusive, shown, layout, playback, walk, ac
     hit: async ({ by }) => (await search()).toHit(by),
     compare: async ({ a, b, search, at }) => (await comparison()).compare(a, b, search, at),
     'compare-at': async ({ at }) => (await comparison()).goTo(at),
-    shake: lazily(({ buildRandomFaults }) => buildRandomFaults({ ...run, actions, drawing, send, signal })),
+    'random-faults': lazily(({ buildRandomFaults }) => buildRandomFaults({ ...run, actions, drawing, send, signal })),
   });
 }
 

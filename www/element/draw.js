@@ -74,7 +74,7 @@ function drawFrame(scene) {
   setAttribute(body, 'data-free', shown.isFree);
   setAttribute(body, 'data-skimmed', shown.isSkimmed);
   setAttribute(body, 'data-picture-held', isPictureHeld({ shown }));
-  setAttribute(body, 'data-opening', model.isOpening);
+  setAttribute(body, 'data-untouched', model.isUntouched);
   arrange(layout, shown.controls === 'full');
 }
 
@@ -94,7 +94,7 @@ function drawHead({ lab, layout, model, shown, send }) {
     failure: mainFailureOf(lab, model.marks),
     isAssertionAt: (at) => isAssertionAt(lab, at),
   });
-  shown.verdicts.set(status.branch, verdict.standing);
+  shown.verdicts.set(status.branch, verdict.status);
   renderOutcome(layout.outcome, verdict, send);
 }
 

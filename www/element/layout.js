@@ -37,7 +37,7 @@ export const PANELS = /** @type {const} */ ([
   { id: 'delays', tool: 'faults', title: 'Network', isFold: true },
   { id: 'links', tool: 'faults', title: 'Edit links', isFold: true },
   { id: 'network', tool: 'faults', title: 'All network options', isFold: true },
-  { id: 'shake', tool: 'faults', title: 'Random faults', isFold: true },
+  { id: 'random-faults', tool: 'faults', title: 'Random faults', isFold: true },
   { id: 'faults', tool: 'faults', title: 'More faults', isFold: true },
   { id: 'choices', tool: 'faults', title: 'What can happen next', isFold: true },
   { id: 'requests', tool: 'clients', title: 'Send a request' },

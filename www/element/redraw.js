@@ -138,7 +138,7 @@ function viewStateOf({ shown, playback }) {
     isLive: playback.isLive(),
     speed: playback.speed(),
     rate: playback.rate(),
-    isOpening: shown.isOpening,
+    isUntouched: shown.isUntouched,
   };
 }
 

@@ -27,7 +27,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {Map<number, import('./cards/table-series.js').Seen>} seenTables - by branch
  * @property {import('../engine/shapes.js').WrittenTable[]} written - the script's own tables
  * @property {number | undefined} snapFrom - if the run is at this frame, Over time moves it to a table
- * @property {number | undefined} placedFrame - the frame at which Over time was told to open, until it has a table
+ * @property {number | undefined} placedFrame - the frame at which Over time was asked to open, until it has a table
  * @property {import('../view/cards/over-time.js').InView} strip - which of the cards can be seen
  * @property {boolean} isExact - the host page has not asked for the cards, so its calls reach the frames that they
  *   reach in the table, and are not moved on to a card
@@ -98,12 +98,12 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {Record<string, import('../engine/messages.js').RuleResult> | null} ruleResults - the counterexample for each rule;
  *   null until the Rules tab is opened
  * @property {Record<string, import('../engine/messages.js').Tour[]>} tours - the tours that use each rule
- * @property {boolean} isOpening - the run opened at a `start-at` time, and the user has not interacted yet
+ * @property {boolean} isUntouched - the run opened at a `start-at` time, and the user has not interacted yet
  */
 
 /**
- * `next`: an action to offer. `opening`: the part of `words` that was reported when the run opened.
- * @typedef {{id: number, kind: 'error' | 'note', words: string, opening?: string, next?: {words: string,
+ * `next`: an action to offer. `atStart`: the part of `words` that was reported when the run opened.
+ * @typedef {{id: number, kind: 'error' | 'note', words: string, atStart?: string, next?: {words: string,
  *   command: import('../view/dom.js').Command}}} Notice
  */
 

@@ -19,7 +19,7 @@ import { NODES_MAX } from '../view/picture/cluster.js';
  */
 export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces, notices, own }, options) {
   const { relations, sheets, module } = lab.setup;
-  const opening = notices.join(' ');
+  const atStart = notices.join(' ');
   const asked = options.tab === 'state' && showsHistory(lab) ? 'clients' : options.tab;
   const first = tabOf(lab, VIEWS.find((one) => one.id === tab)?.id ?? asked ?? usualTab(lab, options));
   const tool = /** @type {(keyof typeof TOOLS)[]} */ (Object.keys(TOOLS)).find((id) => id === options.tool);
@@ -74,7 +74,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     hasPlayed: false,
     isGuided: false,
     hasAuthor: false,
-    isOpening: isPlaced && !isLinked && /^\d/.test(options.wanted.startAt),
+    isUntouched: isPlaced && !isLinked && /^\d/.test(options.wanted.startAt),
     hasActions: isLinked || Boolean(lab.follower?.recording),
     hasKeys: options.hasKeys,
     isFree,
@@ -84,7 +84,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     struck: traces?.struck ?? new Map(),
     branched: null,
     removed: traces?.removed ?? new Set(),
-    notice: opening === '' ? null : { id: 0, kind: 'note', words: opening, opening },
+    notice: atStart === '' ? null : { id: 0, kind: 'note', words: atStart, atStart },
     found: null,
     calls: null,
     stops: [],
@@ -140,7 +140,7 @@ export function note(shown, words, kind = 'note', next) {
  * @param {string} words
  */
 export function noteFromEngine(shown, words) {
-  const opening = shown.notice?.opening ?? '';
+  const atStart = shown.notice?.atStart ?? '';
   shown.noticesMade += 1;
-  shown.notice = { id: shown.noticesMade, kind: 'note', words: `${opening} ${words}`.trim(), opening };
+  shown.notice = { id: shown.noticesMade, kind: 'note', words: `${atStart} ${words}`.trim(), atStart };
 }

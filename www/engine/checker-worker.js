@@ -48,7 +48,7 @@ const laneReports = new Map();
 async function search({ kind, asked: { limitMs, ...asked }, lane, ...source }) {
   const glue = /** @type {import('./plugin-host.js').Tools} */ (/** @type {unknown} */ (await load(source)));
   // The lanes of a test are ordinary searches.
-  const helper = lane ? new glue.Checker('hunt', asked) : null;
+  const helper = lane ? new glue.Checker('search', asked) : null;
   if (lane) helper?.setLane(lane);
   const checker = helper ?? (kind === 'test' ? new glue.TestSession(asked, limitMs) : new glue.Checker(kind, asked));
   const hasLanes = !lane && checker.hasLanes();

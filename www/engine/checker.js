@@ -17,8 +17,8 @@ import { pluginFiles } from './plugin-files.js';
 /**
  * The report type of each kind of search.
  * @typedef {object} Answers
- * @property {import('./messages.js').HuntKnown} hunt
- * @property {import('./messages.js').RoadMap} roads
+ * @property {import('./messages.js').HuntKnown} search
+ * @property {import('./messages.js').RoadMap} alternatives
  * @property {import('./messages.js').KnowledgeTable} knowledge
  * @property {TestKnown} test
  */

@@ -23,7 +23,7 @@
 /**
  * The table that a card is wanted for. `CardRequest` in src/engine/lab/card describes the fields.
  * @typedef {{since: number, frame: number, headline: string | undefined, text: string | undefined,
- *   storyFrames: number[], messageIds: number[], ownColumns: number[], sharedColumns: number[], isTold: boolean,
+ *   storyFrames: number[], messageIds: number[], ownColumns: number[], sharedColumns: number[], isMain: boolean,
  *   isFailure: boolean, isMistake: boolean}} CardRequest
  */
 /** @typedef {import('./shapes.js').RoadMap & {requests?: string[]}} RoadMap */
@@ -90,7 +90,7 @@
  * @property {Setup} setup
  * @property {'workers' | 'in-page'} engine
  * @property {() => {message: string, line: number | null} | null} [pluginFailure] - the plug-in's first failure
- * @property {() => string[]} [pluginWarnings] - the likely mistakes in the plug-in's calls so far
+ * @property {() => string[]} [pluginWarnings] - the likely errors in the plug-in's calls so far
  * @property {() => Status} status
  * @property {(options?: {since?: number, frame?: number, isTextOnly?: boolean}) => Frame} frame - the current frame,
  *   or another one of the branch; `since` defaults to the previous frame; `isTextOnly` omits drawings and `isTimeout`

@@ -182,7 +182,7 @@ function liveOf(glue) {
     const example = requests[0]?.example;
     return example ? `${settings}at 2s ${example} at {node}\n` : settings;
   } catch {
-    // An invalid default script is reported to whoever opens it.
+    // An invalid default script is reported to the caller that opens it.
     return '';
   }
 }

@@ -108,8 +108,8 @@ export const hasStoryWithout = (script, ids) =>
 /** The tables stay only if the script tells the story without just these rules. @param {string} script @param {string[]} ids */
 export function withRulesOff(script, ids) {
   const kept = wordsOf(argumentOf(script, 'rules') ?? 'default').filter((word) => !ids.some((id) => word === `+${id}`));
-  const told = hasStoryWithout(script, ids) ? script : withoutTables(script);
-  return withLine(told, 'rules', [...kept, ...ids.map((id) => `-${id}`)].join(' '));
+  const base = hasStoryWithout(script, ids) ? script : withoutTables(script);
+  return withLine(base, 'rules', [...kept, ...ids.map((id) => `-${id}`)].join(' '));
 }
 
 /**

@@ -41,7 +41,7 @@ import { fullIds } from './saved/short-id.js';
  * @property {'workers' | 'in-page' | null} engine
  * @property {boolean} [isRealTime] - the script's cluster runs in real time; a link or a saved run is replayed anyway
  * @property {string} rules - "persist:off log_length:on"
- * @property {boolean} [mayTellStory] - `rules` may choose one of the script's broken stories
+ * @property {boolean} [allowsBrokenStory] - `rules` may choose one of the script's broken stories
  * @property {number | null} frame
  * @property {string} startAt - "", "first-failure", "end", "4s", "when role some is leader"
  * @property {string} fragment - the URL fragment, which may be a link to a run
@@ -193,8 +193,8 @@ async function openPlain(engine, wanted, signal) {
   const switches = [...wanted.rules.matchAll(/([\w-]+)(?::(on|off))?/g)];
   const off = switches.flatMap(([, id = '', state]) => (state === 'off' ? id : []));
   // Each switch is otherwise a step, which the number of a frame counts.
-  const mayTell = wanted.mayTellStory && wanted.frame === null && !wanted.isRealTime;
-  const isBrokenStory = Boolean(mayTell) && off.length === switches.length && hasStoryWithout(script, off);
+  const isAllowed = wanted.allowsBrokenStory && wanted.frame === null && !wanted.isRealTime;
+  const isBrokenStory = Boolean(isAllowed) && off.length === switches.length && hasStoryWithout(script, off);
   const played = isBrokenStory ? asBrokenStory(script, off) : script;
   const lab = withJournal(await engine.openLab(played, { ...options, ...over }));
   const isFree = script.trim() === '' || (lab.setup.endMs === null && lab.setup.verdict === null && !isBrokenStory);
@@ -251,7 +251,7 @@ function engineOptions({ engine, core, plugin, seed, onOutline }, signal) {
  * @param {Engine} engine
  * @param {Wanted} wanted
  * @param {AbortSignal} signal
- * @param {string[]} [notices] - receives what the user has to be told
+ * @param {string[]} [notices] - receives the notices for the user
  * @returns {Promise<string>}
  */
 export async function wantedScript(engine, { text, src, scenario, opener }, signal, notices = []) {

@@ -29,7 +29,7 @@ import { isDecided } from './failure/verdict.js';
  * @property {boolean} isLive - playback is at the end of the recorded frames
  * @property {number} speed
  * @property {number} rate - the current multiple of real time
- * @property {boolean} isOpening - the user has not interacted yet
+ * @property {boolean} isUntouched - the user has not interacted yet
  * @property {boolean} isToRun - the scenario has not reached its end
  * @property {string} id - "branch.frame.since.narrated"; every rendered part is tagged with it
  */
@@ -49,7 +49,7 @@ import { isDecided } from './failure/verdict.js';
  * @property {boolean} isLive
  * @property {number} speed
  * @property {number} rate
- * @property {boolean} isOpening - the user has not interacted yet, so no changes are highlighted
+ * @property {boolean} isUntouched - the user has not interacted yet, so no changes are highlighted
  */
 
 /** @typedef {Pick<ViewModel, 'frame' | 'narrated' | 'caption'>} Frames */
@@ -67,12 +67,12 @@ export function createViewModel() {
     const marks = marksOf(status);
     // A newly added computed column is always last.
     const columns = `${lab.setup.columns.length}.${lab.setup.columns.at(-1)?.id}`;
-    const { unit, isFollowing, isPlaying, isOpening, isSkimmed, since } = view;
+    const { unit, isFollowing, isPlaying, isUntouched, isSkimmed, since } = view;
     const inputs = [
       unit,
       isFollowing,
       isPlaying,
-      isOpening,
+      isUntouched,
       isSkimmed,
       since?.since,
       since?.frame,
@@ -103,7 +103,7 @@ export function createViewModel() {
       isLive: view.isLive,
       speed: view.speed,
       rate: view.rate,
-      isOpening: view.isOpening,
+      isUntouched: view.isUntouched,
       id: `${frame.branch}.${frame.frame}.${frame.since}.${narrated.frame}`,
     });
   };
@@ -119,7 +119,7 @@ export function createViewModel() {
  */
 function takeFrames(
   lab,
-  { unit, isFollowing, isPlaying, isOpening, isSkimmed, stops = [], since: chosen },
+  { unit, isFollowing, isPlaying, isUntouched, isSkimmed, stops = [], since: chosen },
   run,
   before,
 ) {
@@ -128,7 +128,7 @@ function takeFrames(
   /** @param {number} since */
   const compared = (since) => {
     const caption = lab.caption({ since, frame: shown });
-    const frame = lab.frame({ since: isOpening ? shown : since });
+    const frame = lab.frame({ since: isUntouched ? shown : since });
     return { frame, narrated: frame, caption };
   };
   if (chosen?.branch === run.status.branch && chosen.frame === shown) return compared(Math.min(chosen.since, shown));

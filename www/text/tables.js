@@ -64,8 +64,8 @@ export function escaped(text) {
  * @param {Record<string, string>} [look] - further attributes of the element; an empty one is left out
  */
 export function toEmbed({ table, sentence, title, link, source, scenario, script, frame, tour, js }, look = {}) {
-  const opening = tour ? { tour } : { scenario, frame: look['frames'] ? '' : String(frame ?? '') };
-  const attributes = Object.entries({ ...opening, controls: 'mini', ...look, 'lab-page': link.replace(/#.*$/, '') })
+  const run = tour ? { tour } : { scenario, frame: look['frames'] ? '' : String(frame ?? '') };
+  const attributes = Object.entries({ ...run, controls: 'mini', ...look, 'lab-page': link.replace(/#.*$/, '') })
     .filter(([, value]) => value !== '')
     .map(([name, value]) => ` ${name}="${escaped(value)}"`);
   return [

@@ -5,7 +5,7 @@
 import { button, h, icon, keep, setText, show, unfolds } from './dom.js';
 
 /** @typedef {import('./dom.js').Send} Send */
-/** @typedef {{branch: number, standing: 'holds' | 'broken', words: string}} Measured */
+/** @typedef {{branch: number, status: 'holds' | 'broken', words: string}} Measured */
 
 /**
  * @typedef {object} AboutData
@@ -40,22 +40,22 @@ export function renderAbout(host, { description, claim, rules, measured, isToRun
     );
   }
   const [words, line] = /** @type {HTMLElement[]} */ ([...host.children]);
-  const [expected, standing, verdicts, finish] = /** @type {HTMLElement[]} */ ([...(line?.children ?? [])]);
-  if (!words || !line || !expected || !standing || !verdicts || !finish) return;
+  const [expected, ruleSet, verdicts, finish] = /** @type {HTMLElement[]} */ ([...(line?.children ?? [])]);
+  if (!words || !line || !expected || !ruleSet || !verdicts || !finish) return;
   setText(words, description);
   show(host, description !== '');
   setText(expected, claim);
-  setText(standing, rules);
+  setText(ruleSet, rules);
   keep(
     verdicts,
     measured,
-    (one) => `${one.branch}.${one.standing}.${one.words}`,
+    (one) => `${one.branch}.${one.status}.${one.words}`,
     (one) =>
       h(
         'span',
-        { class: `outcome ${one.standing}` },
+        { class: `outcome ${one.status}` },
         h('span', { class: 'measured-word', text: 'Result: ' }),
-        icon(one.standing === 'holds' ? 'tick' : 'cross'),
+        icon(one.status === 'holds' ? 'tick' : 'cross'),
         one.words,
       ),
   );

@@ -26,7 +26,7 @@
  *   | {do: 'clients'}
  *   | {do: 'hit', by: -1 | 1}
  *   | {do: 'ruleResults'}
- *   | {do: 'shake'}
+ *   | {do: 'random-faults'}
  *   | {do: 'real-time', what: 'start' | 'watch' | 'present' | 'stop'}
  *   | {do: 'open', scenario: string | null, script: string, tour?: string}
  *   | {do: 'speed', speed: number}

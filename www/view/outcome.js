@@ -8,13 +8,13 @@ const SIGNS = /** @type {const} */ ({ open: 'more', holds: 'tick', broken: 'cros
 
 /**
  * @param {HTMLElement} host
- * @param {{standing: 'open' | 'holds' | 'broken', words: string, frame: number | null}} outcome
+ * @param {{status: 'open' | 'holds' | 'broken', words: string, frame: number | null}} outcome
  * @param {import('./dom.js').Send} send
  */
-export function renderOutcome(host, { standing, words, frame }, send) {
-  once(host, `${standing}${words}${frame}`, () => {
-    const look = { class: `outcome ${standing}`, part: 'outcome' };
-    const parts = [icon(SIGNS[standing]), h('span', { text: words })];
+export function renderOutcome(host, { status, words, frame }, send) {
+  once(host, `${status}${words}${frame}`, () => {
+    const look = { class: `outcome ${status}`, part: 'outcome' };
+    const parts = [icon(SIGNS[status]), h('span', { text: words })];
     host.replaceChildren(
       frame === null
         ? h('span', look, ...parts)

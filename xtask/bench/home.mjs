@@ -57,7 +57,7 @@ function timeTables() {
     return performance.now();
   };
   const live = painted(() => document.querySelector('#lab')?.shadowRoot?.querySelector('.lab tbody td'));
-  const first = Promise.race([painted(() => document.querySelector('.opening td')), live]);
+  const first = Promise.race([painted(() => document.querySelector('.prerendered td')), live]);
   Object.assign(window, { tablesMs: Promise.all([first, live]) });
 }
 

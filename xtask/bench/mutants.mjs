@@ -107,8 +107,8 @@ export async function mutantRows(protocols = ['paxos', '2pc', 'vr']) {
   const rows = [];
   for (const protocol of protocols) {
     const correct = readFileSync(path.join(ROOT, 'src', 'plugin', 'protocols', `${protocol}.js`), 'utf8');
-    const alarm = await objection(protocol, protocol, correct);
-    if (alarm) throw new Stop(`The correct ${protocol} does not pass: ${alarm}.`);
+    const failure = await objection(protocol, protocol, correct);
+    if (failure) throw new Stop(`The correct ${protocol} does not pass: ${failure}.`);
     const drawn = (await mutantsOf(folder, correct)).slice(first, first + DRAWN);
     let survivors = 0;
     await inParallel([...drawn.entries()], os.availableParallelism(), async ([index, { code, change }]) => {

@@ -84,10 +84,10 @@ async function searchRows(page) {
   /** Continues the search for a second at most. */
   const search = (/** @type {boolean} */ untilShortest) => {
     const scope = /** @type {any} */ (globalThis);
-    scope.hunt ??= new scope.paxos.Checker('hunt', { protocol: 'paxos', off: ['adopt_highest'] });
+    scope.search ??= new scope.paxos.Checker('search', { protocol: 'paxos', off: ['adopt_highest'] });
     for (const began = performance.now(); performance.now() - began < 1000; ) {
-      const isOver = scope.hunt.advance();
-      const { found, ending } = scope.hunt.known();
+      const isOver = scope.search.advance();
+      const { found, ending } = scope.search.known();
       if (untilShortest ? ending === 'shortest' : found) return 'met';
       if (isOver) return 'missed';
     }

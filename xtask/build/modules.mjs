@@ -49,7 +49,7 @@ const INCREMENTAL = ['consensus-lab-engine', 'consensus-lab-wasm', 'consensus-la
   .flatMap((setting) => ['--config', setting]);
 
 /** The module of the home screen's first tab. It is built first. */
-export const OPENING = 'raft';
+export const FIRST_MODULE = 'raft';
 export const EDITOR = 'editor';
 /** One core for all protocols and for traces. Without it, the single file would have the engine once for each. */
 export const ALL = 'all-protocols';
@@ -70,7 +70,7 @@ const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtas
 /** Every module, with the rarely used ones last. @param {Workspace} workspace */
 export function buildOrder({ modules }) {
   // A real-time node's worker is bundled with the glue of both kinds of step module.
-  const home = [OPENING, STEP + OPENING, STEP + PLUGIN];
+  const home = [FIRST_MODULE, STEP + FIRST_MODULE, STEP + PLUGIN];
   return [...new Set([...home, ...modules, TRACE, ...OTHERS, ...modules.map((key) => STEP + key)])];
 }
 
@@ -184,7 +184,7 @@ export async function startModules({ keys, mode = 'release' } = {}) {
   /** @type {import('./queue.mjs').Queue} */
   const queue = workQueue(
     stale,
-    (key) => compile(key, all, { mode, isBackground: key !== OPENING && queue.pending.has(OPENING) }),
+    (key) => compile(key, all, { mode, isBackground: key !== FIRST_MODULE && queue.pending.has(FIRST_MODULE) }),
     async (key, stamp) => bind(key, all, stamp, await tool),
   );
   const writeList = async () => {

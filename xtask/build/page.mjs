@@ -1,4 +1,4 @@
-// Bundles the lab page into pkg/page. It needs only the opening module, so `npm start` can serve it early.
+// Bundles the lab page into pkg/page. It needs only the first module, so `npm start` can serve it early.
 
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,8 +10,8 @@ import { PKG, WWW, isUpToDate, readText } from './files.mjs';
 import { buildFonts } from './fonts.mjs';
 import { gathered } from './gathered.mjs';
 import { HOMES } from './homes.mjs';
-import { OPENING, folderOf, moduleOf } from './modules.mjs';
-import { withOpening } from './opening.mjs';
+import { FIRST_MODULE, folderOf, moduleOf } from './modules.mjs';
+import { withPrerenderedHome } from './prerender.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
 
 const PAGE = path.join(PKG, 'page');
@@ -88,7 +88,7 @@ const BASES = {
 
 export async function buildPage() {
   const libraries = Object.keys(LIBRARIES).map((name) => path.join(LIB, `${name}.js`));
-  const inputs = [...bundleInputs(), SCENARIOS, HOMES, ...CONTENTS_INPUTS, moduleOf(OPENING)];
+  const inputs = [...bundleInputs(), SCENARIOS, HOMES, ...CONTENTS_INPUTS, moduleOf(FIRST_MODULE)];
   if (isUpToDate([path.join(PAGE, 'index.html'), ...libraries], inputs)) return;
   await ensureNodeModules();
   await buildFonts();
@@ -162,5 +162,5 @@ async function bundlePage() {
     .replace(TO_PKG, '../')
     .replace(/(href|src)="page\//g, '$1="');
   const linked = flat.replace(/( *<link rel="modulepreload".*\n)+/, () => links);
-  writeFileSync(path.join(PAGE, 'index.html'), await withOpening(linked, folderOf(OPENING)));
+  writeFileSync(path.join(PAGE, 'index.html'), await withPrerenderedHome(linked, folderOf(FIRST_MODULE)));
 }

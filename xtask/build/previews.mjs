@@ -110,10 +110,10 @@ export function previewsOf(core, glue) {
   };
   const first = core.opening();
   run(Number.MAX_SAFE_INTEGER, first);
-  const opening = at(first);
-  if (setup.endMs === null || !run(setup.endMs, FRAMES_MAX)) return { '': opening };
+  const start = at(first);
+  if (setup.endMs === null || !run(setup.endMs, FRAMES_MAX)) return { '': start };
   const { frames, outcome } = core.status();
   const end = at(frames);
   const failure = core.mainFailure() ?? outcome.frame;
-  return { '': opening, end, ...(failure === null ? {} : { 'first-failure': at(failure) }) };
+  return { '': start, end, ...(failure === null ? {} : { 'first-failure': at(failure) }) };
 }

@@ -1,6 +1,6 @@
 // Builds the handbook: one page in pkg/handbook for each chapter in docs/SUMMARY.md, and a search index. The command
 // line plays and renders every figure. A figure that contradicts its run, or a link to a missing heading, fails the build.
-// The book is part of the package and of the site, so it links to nothing else in the checkout.
+// The handbook is part of the package and of the site, so it links to nothing else in the checkout.
 //
 // mdBook would do the same, but a fresh clone would have to compile it for minutes.
 
@@ -22,8 +22,8 @@ import { PLUGIN } from './runs.mjs';
 
 /** @typedef {import('./chapters.mjs').Page} Page */
 
-const BOOK = path.join(PKG, 'handbook');
-/** The fingerprints of the last build's inputs and of what it wrote. It is outside the book, so it is not packed. */
+const HANDBOOK = path.join(PKG, 'handbook');
+/** The fingerprints of the last build's inputs and of what it wrote. It is outside the handbook, so it is not packed. */
 const STAMP = path.join(PKG, '.handbook');
 /** How much of a section's text a search result shows. */
 const EXCERPT_CHARS = 140;
@@ -56,7 +56,7 @@ async function withFigures(file, program) {
 }
 
 /**
- * The fingerprint of everything that the book is built from. Modification times would not do, because every build of
+ * The fingerprint of everything that the handbook is built from. Modification times would not do, because every build of
  * the package writes the program again.
  * @param {string} program
  * @returns {string | undefined} nothing if the program is not given by its path
@@ -68,13 +68,13 @@ function fingerprintOfInputs(program) {
   return fingerprintOf([...programFiles, ...filesUnder(DOCS), ...filesUnder(SCENARIOS), ...bundleInputs()]);
 }
 
-/** The stamp of the book as it is now. Compressed copies are added later. @param {string | undefined} inputs */
+/** The stamp of the handbook as it is now. Compressed copies are added later. @param {string | undefined} inputs */
 function stampOf(inputs) {
-  return `${inputs} ${fingerprintOf(filesUnder(BOOK).filter((file) => !/\.(br|gz)$/.test(file)))}\n`;
+  return `${inputs} ${fingerprintOf(filesUnder(HANDBOOK).filter((file) => !/\.(br|gz)$/.test(file)))}\n`;
 }
 
 /**
- * Builds the book, unless it is up to date.
+ * Builds the handbook, unless it is up to date.
  * @param {string} [program] - the command line, native or the package's consensus-lab.js; by default, a debug build
  * @returns {Promise<number>} how many chapters it has
  */
@@ -87,7 +87,7 @@ export async function buildHandbook(program) {
   if (inputs && existsSync(STAMP) && readText(STAMP) === stampOf(inputs)) return all.length;
   const pages = await renderPages(all, renderer);
 
-  rmSync(BOOK, { recursive: true, force: true });
+  rmSync(HANDBOOK, { recursive: true, force: true });
   for (const page of pages) write(addressOf(page.file), documentOf(page, all));
   for (const image of pages.flatMap(({ images }) => images)) write(image, readFileSync(path.join(DOCS, image)));
   write(PLUGIN, readText(path.join(DOCS, PLUGIN)));
@@ -134,9 +134,9 @@ function redirectTo(address) {
   return `<!doctype html>\n<html lang="en">${head}<a href="${address}">Handbook</a></html>\n`;
 }
 
-/** @param {string} file - within the book @param {string | Buffer} content */
+/** @param {string} file - within the handbook @param {string | Buffer} content */
 function write(file, content) {
-  const place = path.join(BOOK, file);
+  const place = path.join(HANDBOOK, file);
   mkdirSync(path.dirname(place), { recursive: true });
   writeFileSync(place, content);
 }
@@ -157,8 +157,8 @@ export async function searchIndex(pages) {
 /** Bundles the style sheet and the script. The search and its library become a chunk that is loaded on demand. */
 async function bundleAssets() {
   const entryPoints = ['www/handbook/handbook.js', 'www/handbook/handbook.css'];
-  await bundle({ entryPoints, outdir: BOOK, splitting: true, external: ['*.woff2'] });
-  write('handbook.css', readFileSync(path.join(BOOK, 'handbook.css'), 'utf8').replace(TO_PKG, '../'));
+  await bundle({ entryPoints, outdir: HANDBOOK, splitting: true, external: ['*.woff2'] });
+  write('handbook.css', readFileSync(path.join(HANDBOOK, 'handbook.css'), 'utf8').replace(TO_PKG, '../'));
   write('LICENCE-minisearch', readFileSync(path.join(ROOT, 'node_modules', 'minisearch', 'LICENSE.txt'), 'utf8'));
 }
 
@@ -166,10 +166,10 @@ async function bundleAssets() {
 export function handbookAddress() {
   const [first] = chapters();
   const place = first ? addressOf(first.file) : '';
-  return first && existsSync(path.join(BOOK, place)) ? `/pkg/handbook/${place}` : '';
+  return first && existsSync(path.join(HANDBOOK, place)) ? `/pkg/handbook/${place}` : '';
 }
 
 /** @param {import('../main.mjs').Arguments} args */
 export async function main({ values }) {
-  say(`${await buildHandbook(values['program'])} chapters are in ${path.relative(ROOT, BOOK)}.`);
+  say(`${await buildHandbook(values['program'])} chapters are in ${path.relative(ROOT, HANDBOOK)}.`);
 }

@@ -5,7 +5,7 @@ import { writeLink } from '../../www/run/saved/link.js';
 import { readText } from '../build/files.mjs';
 import { ROOT } from '../shell.mjs';
 
-/** The handbook's own plug-in, within docs/ and within the built book. Its scenarios are next to it. */
+/** The handbook's own plug-in, within docs/ and within the built handbook. Its scenarios are next to it. */
 export const PLUGIN = 'handbook/figure-2/figure-2.js';
 /** What a link to the plug-in itself opens. */
 const NORMAL_RUN = 'handbook/figure-2/normal.txt';

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { LIST, PKG, RUNTIME } from '../build/files.mjs';
 import { recordedCards } from '../build/module-list.mjs';
-import { OPENING, STEP, folderOf, moduleOf } from '../build/modules.mjs';
+import { FIRST_MODULE, STEP, folderOf, moduleOf } from '../build/modules.mjs';
 import { PLUGIN } from '../build/plugins.mjs';
 import { buildRuntime } from '../build/runtime.mjs';
 import { ROOT } from '../shell.mjs';
@@ -55,14 +55,14 @@ export function whileCompiling({ pending, request }) {
     }
     if (pathname === urlOf(LIST) && pending.size > 0) {
       const keys = Object.keys(recordedCards());
-      const late = keys.filter((key) => [key, OPENING, PLUGIN].some((one) => pending.has(STEP + one)));
+      const late = keys.filter((key) => [key, FIRST_MODULE, PLUGIN].some((one) => pending.has(STEP + one)));
       const steps = JSON.stringify(Object.fromEntries(late.map((key) => [key, urlOf(moduleOf(STEP + key))])));
       const body = `${readFileSync(LIST, 'utf8')}(${inPage})([...protocols, traces], ${steps}, '${STATUS}');\n`;
       return { status: 200, contentType: 'text/javascript; charset=utf-8', body };
     }
     const key = [...pending].find((one) => pathname.startsWith(`${urlOf(folderOf(one))}/`));
     if ([RUNTIME, path.join(PKG, 'examples')].some((one) => pathname.startsWith(`${urlOf(one)}/`))) {
-      const failure = (await waitFor(STEP + OPENING)) ?? (await waitFor(STEP + PLUGIN));
+      const failure = (await waitFor(STEP + FIRST_MODULE)) ?? (await waitFor(STEP + PLUGIN));
       if (failure) return failure;
       await (runtime ??= buildRuntime());
     }

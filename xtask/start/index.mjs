@@ -5,7 +5,7 @@ import { moduleKeys } from '../build/cargo.mjs';
 import { buildFonts } from '../build/fonts.mjs';
 import { buildPackage } from '../build/index.mjs';
 import { recordedCards } from '../build/module-list.mjs';
-import { OPENING, startModules } from '../build/modules.mjs';
+import { FIRST_MODULE, startModules } from '../build/modules.mjs';
 import { buildPage } from '../build/page.mjs';
 import { handbookAddress } from '../docs/handbook.mjs';
 import { serve } from '../serve.mjs';
@@ -23,7 +23,7 @@ export async function main({ values: { port: given } }) {
   const { queue, writeList } = await startModules();
   const recorded = recordedCards();
   const unknown = (await moduleKeys()).filter((key) => !recorded[key]);
-  for (const key of [OPENING, ...unknown]) await queue.request(key);
+  for (const key of [FIRST_MODULE, ...unknown]) await queue.request(key);
   await writeList();
   // Without npm's packages the page is served unbundled, which takes twice as long to load.
   const isBundled = await attempt('The page could not be bundled', () => assets.then(buildPage));

@@ -9,7 +9,7 @@ import { buildExample } from '../build/example.mjs';
 import { buildBundles, buildWasm } from '../build/index.mjs';
 import { writeManifest } from '../build/manifest.mjs';
 import { TRACE } from '../build/module-list.mjs';
-import { ALL, OPENING, STEP, buildOrder, folderOf } from '../build/modules.mjs';
+import { ALL, FIRST_MODULE, STEP, buildOrder, folderOf } from '../build/modules.mjs';
 import { buildPage } from '../build/page.mjs';
 import { PLUGIN } from '../build/plugins.mjs';
 import { buildProgram } from '../build/program.mjs';
@@ -50,8 +50,8 @@ const NEEDS = {
   lists: ['target'],
   // The bundles of `consensus-lab/step`, `/runtime` and `/group`. A step module implies them.
   runtime: ['lists', 'packages'],
-  page: ['lists', 'packages', OPENING],
-  element: ['runtime', OPENING],
+  page: ['lists', 'packages', FIRST_MODULE],
+  element: ['runtime', FIRST_MODULE],
   // The package as one file.
   single: ['element', ALL],
   // The module of examples/own-protocol.
@@ -69,7 +69,7 @@ const NEEDS = {
 const PACKED = ['lists', 'runtime', 'page', 'element', 'single', 'launcher', 'modules', 'bundle'];
 
 /** Modules whose glue a bundle contains. That rarely changes, so a module is built for it only once. */
-const GLUES = { runtime: [STEP + OPENING, STEP + PLUGIN], element: [TRACE] };
+const GLUES = { runtime: [STEP + FIRST_MODULE, STEP + PLUGIN], element: [TRACE] };
 
 /** @param {string} need @param {string[]} modules - the keys of all */
 function basesOf(need, modules) {

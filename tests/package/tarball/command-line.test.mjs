@@ -109,7 +109,10 @@ const CALLS = {
   'find up to a memory limit': [1, [...SEARCH, '--json', '--memory', '2', '--events', '0', '--moves', '50000']],
   'find with a time limit': [0, [...SEARCH, '--off', 'vote_once', '--time-limit', '600s']],
   check: [0, ['check', 'check.txt']],
-  counterexamples: [0, ['counterexamples', '--protocol', 'watercraft', '--states', '200', '--events', '0', '--moves', '0', 'out/a/b']],
+  counterexamples: [
+    0,
+    ['counterexamples', '--protocol', 'watercraft', '--states', '200', '--events', '0', '--moves', '0', 'out/a/b'],
+  ],
   'trace of files of which some have a violation': [1, ['trace', ...filesIn('data/traces', /json$/)]],
   linearizability: [1, ['linearizability', ...filesIn('data/histories', /\.(log|txt)$/)]],
   'linearizability of a folder': [2, ['linearizability', 'src']],

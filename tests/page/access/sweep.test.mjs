@@ -107,9 +107,9 @@ async function sweepPage(page, look) {
     page.$eval(part, (button) => /** @type {HTMLElement} */ (button).click());
   await click('#scenario');
   await page.waitForSelector('#scenarios:not([aria-busy])');
-  for (const shelf of ['stories', 'tours', 'protocols', 'runs']) {
-    await click(`[data-shelf="${shelf}"]`);
-    await look(`the library’s ${shelf}`, '.picker');
+  for (const section of ['stories', 'tours', 'protocols', 'runs']) {
+    await click(`[data-section="${section}"]`);
+    await look(`the library’s ${section}`, '.picker');
   }
   await page.keyboard.press('Escape');
   await click('#set-up');
@@ -161,7 +161,7 @@ for (const { name, width, height, isLarge } of BUDGETS) {
     await ask(page, ({ shadowRoot }) => {
       for (const panel of shadowRoot?.querySelectorAll('details') ?? []) panel.open = true;
     });
-    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.panel-shake form'));
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.panel-random-faults form'));
     await sweep(page, async (look) => {
       for (const name of /** @type {const} */ (['clients', 'rules', 'faults'])) {
         await tool(page, name);

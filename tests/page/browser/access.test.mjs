@@ -62,7 +62,7 @@ for (const scheme of ['light', 'dark']) {
       await ask(page, (element) => {
         for (const panel of element.shadowRoot?.querySelectorAll('details') ?? []) panel.open = true;
       });
-      await until(page, (element) => element.shadowRoot?.querySelector('.panel-shake form'));
+      await until(page, (element) => element.shadowRoot?.querySelector('.panel-random-faults form'));
       for (const tab of [
         'state',
         'over-time',

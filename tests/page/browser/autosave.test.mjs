@@ -27,7 +27,7 @@ import { poll } from '../../support/poll.mjs';
 /** @typedef {import('puppeteer-core').Page} Page */
 
 /** The state of the shown run that must survive a reload. @param {Page} page */
-function standing(page) {
+function placeOf(page) {
   return ask(page, (element) => {
     const lab = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab);
     const { branch, frame, branches } = lab.status();
@@ -81,7 +81,7 @@ async function spoil(page, text) {
 
 /** Waits until the store holds the shown moment. @param {Page} page */
 async function untilStored(page) {
-  const { frame, branch } = await standing(page);
+  const { frame, branch } = await placeOf(page);
   const address = new URL(await ask(page, (element) => element.toURL())).hash;
   return untilStoredRun(page, (text) => {
     const record = JSON.parse(text.slice(text.indexOf('\n')));
@@ -93,8 +93,8 @@ async function untilStored(page) {
 async function openList(page) {
   await untilHead(page);
   await page.locator('#scenario').click();
-  await page.locator('[data-shelf="runs"]').click();
-  await page.waitForSelector('#scenarios:not([aria-busy]) [data-shelf="runs"][aria-selected="true"]');
+  await page.locator('[data-section="runs"]').click();
+  await page.waitForSelector('#scenarios:not([aria-busy]) [data-section="runs"][aria-selected="true"]');
 }
 
 /** @param {Page} page */
@@ -162,27 +162,27 @@ for (const protocol of sampled(['watercraft', 'itchain', 'raft'], (one) => one =
       await poll(() => ask(page, ({ lab }) => lab?.setup.protocol.key)).equal(protocol);
     }
     await actByHand(page);
-    const before = await standing(page);
+    const before = await placeOf(page);
     assert.equal(before.protocol, protocol);
     assert.equal(before.branches.length, 3);
     await untilStored(page);
     await reload(page);
-    await poll(() => standing(page)).deepEqual(before);
+    await poll(() => placeOf(page)).deepEqual(before);
     await assertNoNotice(page);
     // Open without the fragment, as from a bookmark.
     await comeBack(page, `${url}${PAGE}`);
     await continueStored(page);
-    await poll(() => standing(page)).deepEqual(before);
+    await poll(() => placeOf(page)).deepEqual(before);
   });
 }
 
 eachBrowser('the page as it stands in www/, not bundled, is live and goes on with its run too', async ({ open }) => {
   const page = await open('/www/#live');
   await actByHand(page);
-  const before = await standing(page);
+  const before = await placeOf(page);
   await untilStored(page);
   await reload(page);
-  await poll(() => standing(page)).deepEqual(before);
+  await poll(() => placeOf(page)).deepEqual(before);
 });
 
 eachBrowser('a corrupt saved run is rejected with an error, and can be downloaded', async ({ open, url }) => {
@@ -250,7 +250,7 @@ eachBrowser.main(
   async ({ open }) => {
     const page = await open();
     await actByHand(page);
-    const before = await standing(page);
+    const before = await placeOf(page);
     await page.evaluate(() => {
       URL.createObjectURL = (blob) => {
         window.downloaded = blob.text();
@@ -269,14 +269,14 @@ eachBrowser.main(
     );
     await drop(other, `\ufeff${text.replace('\n', '\r\n')}\r\n`);
     await until(other, (element) => element.status?.branches.length === 3);
-    await poll(() => standing(other)).deepEqual(before);
+    await poll(() => placeOf(other)).deepEqual(before);
   },
 );
 
 eachBrowser('a link takes precedence over the saved run, which can still be restored', async ({ open, url }) => {
   const page = await open();
   await actByHand(page);
-  const before = await standing(page);
+  const before = await placeOf(page);
   const link = await ask(page, async (element) => {
     await element.show(0, 5);
     return element.toURL();
@@ -284,12 +284,12 @@ eachBrowser('a link takes precedence over the saved run, which can still be rest
   await ask(page, (element) => element.show(1, 16));
   await untilStored(page);
   await comeBack(page, link);
-  await poll(async () => (await standing(page)).frame).equal(5);
+  await poll(async () => (await placeOf(page)).frame).equal(5);
   await assertNoNotice(page);
   await listed(page, 1);
   await openListed(page, '3 branches');
   await until(page, (element) => element.status?.branches.length === 3);
-  await poll(() => standing(page)).deepEqual(before);
+  await poll(() => placeOf(page)).deepEqual(before);
   await assertNoNotice(page);
   assert.match(link, new RegExp(`^${url}`));
 });
@@ -297,7 +297,7 @@ eachBrowser('a link takes precedence over the saved run, which can still be rest
 eachBrowser('an edited run behind the shown one survives a reload, until it is discarded', async ({ open }) => {
   const page = await open();
   await actByHand(page);
-  const before = await standing(page);
+  const before = await placeOf(page);
   await choose(page, 'raft/fig-8');
   await until(page, (element) => element.lab?.setup.title.includes('Figure 8'));
   await reload(page);
@@ -305,7 +305,7 @@ eachBrowser('an edited run behind the shown one survives a reload, until it is d
   const [label] = await listed(page, 1);
   assert.match(label, /3 branches, 4 actions/);
   await openListed(page, '3 branches');
-  await poll(() => standing(page)).deepEqual(before);
+  await poll(() => placeOf(page)).deepEqual(before);
   await choose(page, 'raft/fig-8');
   await until(page, (element) => element.lab?.setup.title.includes('Figure 8'));
   await reload(page);
@@ -319,7 +319,7 @@ eachBrowser('an edited run behind the shown one survives a reload, until it is d
 eachBrowser.slow('an edited run that makes room for newer ones stays in the list', async ({ open }) => {
   const page = await open();
   await actByHand(page);
-  const before = await standing(page);
+  const before = await placeOf(page);
   for (let count = 0; count < 8; count += 1) {
     await choose(page, 'raft/fig-8');
     await ask(page, (element) => element.pause());
@@ -328,7 +328,7 @@ eachBrowser.slow('an edited run that makes room for newer ones stays in the list
   assert.equal(elements, 8);
   await listed(page, 8);
   await openListed(page, '3 branches');
-  await poll(() => standing(page)).deepEqual(before);
+  await poll(() => placeOf(page)).deepEqual(before);
 });
 
 eachBrowser.slow(
@@ -336,7 +336,7 @@ eachBrowser.slow(
   async ({ open, url }) => {
     const first = await open();
     await actByHand(first);
-    const ofFirst = await standing(first);
+    const ofFirst = await placeOf(first);
     await untilStored(first);
     const second = await newTab(first, url + PAGE);
     await untilHead(second);
@@ -345,13 +345,13 @@ eachBrowser.slow(
     assert.ok(hiddenOffer, 'the other tab’s run stays there');
     await startCourse(second);
     await ask(second, (element) => element.seek(30).then(() => element.act('crash Tom')));
-    const ofSecond = await standing(second);
+    const ofSecond = await placeOf(second);
     await reload(second);
-    await poll(() => standing(second)).deepEqual(ofSecond);
+    await poll(() => placeOf(second)).deepEqual(ofSecond);
     await assertNoneListed(second);
     await first.bringToFront();
     await reload(first);
-    await poll(() => standing(first)).deepEqual(ofFirst);
+    await poll(() => placeOf(first)).deepEqual(ofFirst);
 
     await untilStored(first);
     for (const tab of [first, second]) await tab.goto(`${url}/tests/data/pages/blank.html`);
@@ -360,10 +360,10 @@ eachBrowser.slow(
     const third = await newTab(first, `${url}${PAGE}#raft/fig-8`);
     await listed(third, 2);
     await openListed(third, 'First steps');
-    await poll(() => standing(third)).deepEqual(ofSecond);
+    await poll(() => placeOf(third)).deepEqual(ofSecond);
     await listed(third, 2);
     await openListed(third, '3 branches');
-    await poll(() => standing(third)).deepEqual(ofFirst);
+    await poll(() => placeOf(third)).deepEqual(ofFirst);
   },
 );
 
@@ -403,7 +403,7 @@ eachBrowser.slow(
     const idle = '#lab[ready] > .guide:not(:has([data-playing]))';
     const place = async () => {
       await page.waitForSelector(idle);
-      return { card: await page.$eval(idle, (card) => card.textContent), ...(await standing(page)) };
+      return { card: await page.$eval(idle, (card) => card.textContent), ...(await placeOf(page)) };
     };
     const assertKept = async () => {
       const before = await place();
@@ -518,5 +518,5 @@ eachBrowser('a reload straight after an action keeps it', async ({ open }) => {
     return element.lab.script();
   });
   await reload(page);
-  await poll(async () => (await standing(page)).script).equal(script);
+  await poll(async () => (await placeOf(page)).script).equal(script);
 });

@@ -61,8 +61,8 @@ eachBrowser.short(
       /both led in term.*With the rule on/,
     );
     await page.locator('.checker-lines li:nth-child(2) button').click();
-    await page.waitForSelector('.checker-roads li:nth-child(5)');
-    await poll(() => page.$eval('.checker-roads p', (line) => line.textContent ?? '')).match(
+    await page.waitForSelector('.checker-alternatives li:nth-child(5)');
+    await poll(() => page.$eval('.checker-alternatives p', (line) => line.textContent ?? '')).match(
       /^Of 5 things .*, 4 still fail/,
     );
     await assertAccessible(page);

@@ -73,7 +73,7 @@ eachBrowser(
     const known = ask(page, async () => {
       const { startSearch } = await import(/** @type {string} */ ('/www/engine/checker.js'));
       const asked = { protocol: 'raft', off: ['vote_once'] };
-      return new Promise((hear, fail) => startSearch('hunt', asked, { hear, fail }));
+      return new Promise((hear, fail) => startSearch('search', asked, { hear, fail }));
     });
     await poll(() => noticeOf(page)).match(/The checker is still compiling/);
     build.finish();

@@ -250,7 +250,7 @@ eachBrowser(
           }
         }
         inside.close();
-        results.push({ width, moved: [...moved], hasTable: places.has(inside.querySelector('.opening')) });
+        results.push({ width, moved: [...moved], hasTable: places.has(inside.querySelector('.prerendered')) });
       }
       return results;
     }, PAGE);
@@ -282,7 +282,7 @@ eachBrowser('a slow core shows a notice, and on a phone the first card does not 
   intercept((pathname) => (pathname.endsWith('.wasm') ? allowed : undefined));
   const page = await open(PAGE, { width: 360, height: 740 });
   const topOf = (/** @type {string} */ part) => page.$eval(part, (card) => card.getBoundingClientRect().top);
-  const before = await topOf('.opening-card');
+  const before = await topOf('.prerendered-card');
   // Set the animation's clock manually: the loading message is driven by CSS alone.
   const said = await page.$eval('p.waiting', (line) =>
     [500, 1500, 8500].map((timeMs) => {

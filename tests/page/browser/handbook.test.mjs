@@ -10,7 +10,7 @@ import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs
 import { ask, drawn, pageOverflow, press, untilInShadow } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
-const BOOK = '/pkg/handbook/';
+const HANDBOOK = '/pkg/handbook/';
 const PHONE = { width: 390, height: 800 };
 /** Puppeteer can turn JavaScript off only in Chromium. */
 const WITHOUT_SCRIPTS = { browsers: ['chromium'] };
@@ -20,7 +20,7 @@ const follow = (page, selector) => Promise.all([page.waitForNavigation(), page.c
 const heading = (page) => page.$eval('h1', (h1) => h1.textContent);
 
 eachBrowser('the handbook’s search is loaded on demand, and finds a section', async ({ open, asked }) => {
-  const page = await open(`${BOOK}handbook/troubleshooting.html`);
+  const page = await open(`${HANDBOOK}handbook/troubleshooting.html`);
   await page.waitForSelector('#open-search', { visible: true });
   await assertAccessible(page);
   assert.deepEqual(
@@ -39,7 +39,7 @@ eachBrowser('the handbook’s search is loaded on demand, and finds a section', 
 eachBrowser(
   'without JavaScript, a phone can navigate the handbook and read figures and answers',
   async ({ open }) => {
-    const page = await open(`${BOOK}handbook/first-minute.html`, { ...PHONE, before });
+    const page = await open(`${HANDBOOK}handbook/first-minute.html`, { ...PHONE, before });
     const isVisible = (selector) => page.$eval(selector, (element) => element.checkVisibility());
     const areShown = [await isVisible('#open-search'), await isVisible('#contents')];
     assert.deepEqual(areShown, [false, false]);
@@ -63,7 +63,7 @@ eachBrowser(
 eachBrowser.slow(
   'every page of the handbook fits a phone, and its links lead to existing pages and anchors',
   async ({ open, url }) => {
-    const page = await open(`${BOOK}glossary.html`, { ...PHONE, before });
+    const page = await open(`${HANDBOOK}glossary.html`, { ...PHONE, before });
     const runs = ['scenarios', 'tours'].flatMap((list) =>
       JSON.parse(readFileSync(new URL(`../../../pkg/${list}.json`, import.meta.url), 'utf8')),
     );
@@ -71,7 +71,7 @@ eachBrowser.slow(
     const targets = new Set(places.map((place) => `${url}/pkg/page/${place}`));
     const links = new Set();
     for (const { file } of chapters()) {
-      const address = url + BOOK + addressOf(file);
+      const address = url + HANDBOOK + addressOf(file);
       await page.goto(address);
       const overflow = await pageOverflow(page);
       assert.equal(overflow, 0, file);
@@ -106,7 +106,7 @@ const headlinesInView = (page) =>
 eachBrowser.short(
   'a figure of the handbook becomes live on a phone, and steps through its tables',
   async ({ open }) => {
-    const page = await open(`${BOOK}handbook/first-minute.html`, PHONE);
+    const page = await open(`${HANDBOOK}handbook/first-minute.html`, PHONE);
     const lab = await page.$('consensus-lab');
     await lab.scrollIntoView();
     await poll(() => headlinesInView(page)).deepEqual(['Michel is elected']);
@@ -121,7 +121,7 @@ eachBrowser.short(
 );
 
 eachBrowser('a library scenario is told in the chapter’s own tables, and shows its failure', async ({ open }) => {
-  const page = await open(`${BOOK}handbook/raft-commit.html`);
+  const page = await open(`${HANDBOOK}handbook/raft-commit.html`);
   const lab = await page.$('consensus-lab');
   await lab.scrollIntoView();
   await poll(() => headlinesInView(page)).satisfies(([first]) => assert.equal(first, 'Michel answers too early'));
@@ -130,7 +130,7 @@ eachBrowser('a library scenario is told in the chapter’s own tables, and shows
 });
 
 eachBrowser('a line of the algorithm opens the run that fails without it', async ({ open }) => {
-  const page = await open(`${BOOK}handbook/raft-algorithm.html`);
+  const page = await open(`${HANDBOOK}handbook/raft-algorithm.html`);
   const links = new Map(await page.$$eval('main a', (all) => all.map(({ textContent, href }) => [textContent, href])));
   for (const [words, protocol, violated] of [
     ['A long but stale log wins', 'raft', 'leader_completeness'],
@@ -149,8 +149,8 @@ eachBrowser('a line of the algorithm opens the run that fails without it', async
 });
 
 eachBrowser('the handbook’s folder leads to its first chapter', async ({ open }) => {
-  const page = await open(BOOK);
+  const page = await open(HANDBOOK);
   await page.waitForSelector('h1');
   // In Firefox, `page.url()` can still be the address before the redirect.
-  await poll(() => page.evaluate(() => location.pathname)).equal(BOOK + addressOf(chapters()[0].file));
+  await poll(() => page.evaluate(() => location.pathname)).equal(HANDBOOK + addressOf(chapters()[0].file));
 });

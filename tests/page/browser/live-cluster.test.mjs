@@ -109,10 +109,10 @@ eachBrowser(
     await until(page, (element) => element.shadowRoot?.querySelector('.fault-forms form'));
     await assertAccessible(page);
     await press(page, '[aria-label="Clock: apply"]');
-    const line = await poll(() => textOf(page, '.standing-faults code')).match(/^clock \S+ 150%$/);
+    const line = await poll(() => textOf(page, '.active-faults code')).match(/^clock \S+ 150%$/);
     const script = await ask(page, (element) => element.lab?.script() ?? '');
     assert.ok(script.includes(` ${line}\n`), script);
-    await press(page, '.standing-faults button');
-    await until(page, (element) => element.shadowRoot?.querySelectorAll('.standing-faults li').length === 0);
+    await press(page, '.active-faults button');
+    await until(page, (element) => element.shadowRoot?.querySelectorAll('.active-faults li').length === 0);
   },
 );

@@ -373,11 +373,13 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   await page.locator('#plugin-close').click();
   await runOut(page);
   await tool(page, 'faults');
-  await unfold(page, '.panel-shake');
+  await unfold(page, '.panel-random-faults');
   const go = (/** @type {string} */ words) =>
     page.waitForFunction(
       (text) => {
-        const buttons = document.querySelector('consensus-lab').shadowRoot.querySelectorAll('.panel-shake button');
+        const buttons = document
+          .querySelector('consensus-lab')
+          .shadowRoot.querySelectorAll('.panel-random-faults button');
         const button = [...buttons].find((one) => one.textContent === text && one.checkVisibility() && !one.disabled);
         button?.click();
         return Boolean(button);
@@ -387,7 +389,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
     );
   await go('Find a failing seed');
   await until(page, ({ shadowRoot }) =>
-    shadowRoot.querySelector('.panel-shake').textContent.includes('Violated after'),
+    shadowRoot.querySelector('.panel-random-faults').textContent.includes('Violated after'),
   );
   await drawn(page);
   const shownTool = await textOf(page, '.tool-tabs [aria-pressed="true"]');
@@ -495,8 +497,10 @@ eachBrowser('the defaults of Random faults leave out what a plug-in excludes', a
   await page.locator('#plugin-close').click();
   await runOut(page);
   await tool(page, 'faults');
-  await unfold(page, '.panel-shake');
+  await unfold(page, '.panel-random-faults');
   const amounts = () =>
-    ask(page, ({ shadowRoot }) => [...shadowRoot.querySelectorAll('.panel-shake select')].map(({ value }) => value));
+    ask(page, ({ shadowRoot }) =>
+      [...shadowRoot.querySelectorAll('.panel-random-faults select')].map(({ value }) => value),
+    );
   await poll(amounts).deepEqual(['none', 'some', 'none']);
 });

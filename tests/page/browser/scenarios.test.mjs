@@ -270,7 +270,7 @@ eachBrowser('opening another run keeps the previous one, which Back and the list
   // The list also shows them, with their contents, and lets the user discard them.
   await page.locator('#scenario').click();
   await page.waitForSelector('#scenarios:not([aria-busy])');
-  await page.locator('[data-shelf="runs"]').click();
+  await page.locator('[data-section="runs"]').click();
   const listedRuns = () =>
     page.$$eval('#scenarios [data-id^="run "]', (all) => all.map((one) => one.textContent ?? ''));
   await poll(listedRuns).satisfies((listed) => {

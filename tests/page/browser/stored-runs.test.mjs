@@ -32,7 +32,7 @@ async function assertOpens(page, fixture) {
 async function chooseRun(page, entry) {
   await page.locator('#scenario').click();
   await page.waitForSelector('#scenarios:not([aria-busy])');
-  await page.locator('[data-shelf="runs"]').click();
+  await page.locator('[data-section="runs"]').click();
   await page.locator(`#scenarios ${entry}`).click();
 }
 

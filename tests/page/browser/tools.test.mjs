@@ -101,7 +101,7 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
   const page = await open(LESSON_ONE, { width: 360, height: 740 });
   await page.waitForSelector('#scenario:not([disabled])');
   await page.locator('#scenario').click();
-  await page.locator('[data-shelf="tours"]').click();
+  await page.locator('[data-section="tours"]').click();
   await page.waitForSelector('[role="option"][data-id^="mission "]');
   await choose(page, 'mission raft/1-two-leaders');
   await untilScore(page, '0 actions · par 6');
@@ -397,18 +397,18 @@ eachBrowser('random faults find a violation, which is shrunk to a few faults', a
   await standAt(page, 20);
   await ask(page, (element) => element.act('rule vote_once off'));
   await tool(page, 'faults');
-  await unfold(page, '.panel-shake');
-  await until(page, (element) => element.shadowRoot?.querySelector('.panel-shake form'));
+  await unfold(page, '.panel-random-faults');
+  await until(page, (element) => element.shadowRoot?.querySelector('.panel-random-faults form'));
   await assertAccessible(page);
   const go = async (/** @type {string} */ words) => {
     // The panel ignores its buttons until the previous task has ended.
     const button = await untilInShadow(
       page,
-      `consensus-lab >>> .panel-shake button:not([hidden], [aria-disabled])::-p-text(${words})`,
+      `consensus-lab >>> .panel-random-faults button:not([hidden], [aria-disabled])::-p-text(${words})`,
     );
     await button.evaluate((one) => one.click());
   };
-  const result = () => textOf(page, '.panel-shake [role="status"]');
+  const result = () => textOf(page, '.panel-random-faults [role="status"]');
   await go('Find a failing seed');
   await poll(result).match(/^✕ Violated after/);
   // The cards have run the branch without the rule to its end, so the faults begin another.

@@ -154,7 +154,12 @@ function begun() {
     hear: (/** @type {HuntKnown} */ now) => heard.push(now.isOver ? 'over' : 'known'),
     fail: (/** @type {string} */ message) => heard.push(message),
   };
-  const stop = startSearch('hunt', { protocol: 'raft', off: ['vote_once'] }, hearer, () => /** @type {any} */ (worker));
+  const stop = startSearch(
+    'search',
+    { protocol: 'raft', off: ['vote_once'] },
+    hearer,
+    () => /** @type {any} */ (worker),
+  );
   return { worker, heard, stop };
 }
 
@@ -195,7 +200,7 @@ test('a search gets a lane for each further core, outlives one that fails, and e
     Object.defineProperty(globalThis, 'navigator', { value: { hardwareConcurrency }, configurable: true });
     const workers = [];
     const make = () => workers[workers.push(new FakeWorker()) - 1];
-    startSearch('hunt', { protocol: 'paxos', megabytes }, { hear() {}, fail: assert.fail }, make);
+    startSearch('search', { protocol: 'paxos', megabytes }, { hear() {}, fail: assert.fail }, make);
     const [main] = workers;
     main.onmessage({ data: { type: 'wants-lanes' } });
     assert.equal(workers.length, count);

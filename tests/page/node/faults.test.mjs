@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { formsOf, lineOf } from '../../../www/view/tools/faults.js';
 
 const DATA = {
-  standing: [],
+  active: [],
   names: ['b', 'c'],
   up: ['b', 'c'],
   down: ['d'],

@@ -30,14 +30,14 @@ async function played(name) {
  * @param {Awaited<ReturnType<typeof played>>} lab
  * @param {number} widthEm
  */
-function planner({ setup, frame: frameAt }, widthEm, wishes = {}) {
+function planner({ setup, frame: frameAt }, widthEm, preferences = {}) {
   const [survey, shown] = [createSurvey(setup), freshColumns()];
   return (/** @type {number} */ at, since = at) => {
     const frame = frameAt({ frame: at, since });
     observe(survey, setup, frame.rows, [...setup.columns.keys()]);
     const scene = /** @type {any} */ ({ lab: { setup }, shown, model: { frame } });
     noteUsedColumns(scene);
-    return planColumns(setup, survey, { columns: shownColumns(scene), ...wishes }, frame.rows, widthEm);
+    return planColumns(setup, survey, { columns: shownColumns(scene), ...preferences }, frame.rows, widthEm);
   };
 }
 

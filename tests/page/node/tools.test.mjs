@@ -13,10 +13,10 @@ const { parseScript } = await loadParser();
 
 test('only rules that are off in addition to the named rule set count as off', () => {
   const rules = ['a', 'b', 'c'].map((id) => ({ id, default: true }));
-  const off = (/** @type {string} */ script, /** @type {boolean[]} */ standing) =>
+  const off = (/** @type {string} */ script, /** @type {boolean[]} */ enabled) =>
     rulesOff(
       /** @type {any} */ ({ rules, presets: [{ id: 'paper', rules: [0, 1] }], parsed: parseScript(script) }),
-      standing,
+      enabled,
     ).map(({ id }) => id);
   assert.deepEqual(off('rules ladder paper', [true, true, false]), []);
   assert.deepEqual(off('rules ladder paper -a', [false, true, false]), ['a']);
@@ -49,12 +49,12 @@ test('cuts are shown as two sides only if they are exactly a partition', () => {
 test('a search does without the rules that the user has turned off, and not those of the home screen', () => {
   const setup = { rules: ['pre_vote', 'vote_once', 'commit'].map((id) => ({ id, default: true })) };
   const home = { rules: ['vote_once'] };
-  const suspected = (standing, isCluster) =>
-    suspectedRules({ setup, standing, atStart: [false, true, true], own: { home, isCluster } });
+  const suspected = (enabled, isCluster) =>
+    suspectedRules({ setup, enabled, atStart: [false, true, true], own: { home, isCluster } });
   assert.deepEqual(suspected([false, true, false], true), ['commit']);
   assert.deepEqual(suspected([false, true, true], true), ['vote_once']);
   assert.deepEqual(suspected([false, true, true], false), ['vote_once']);
   const broken = { ...setup, verdict: { fixedBy: ['pre_vote'] } };
-  const standing = [false, true, true];
-  assert.deepEqual(suspectedRules({ setup: broken, standing, atStart: standing, own: { home } }), ['pre_vote']);
+  const enabled = [false, true, true];
+  assert.deepEqual(suspectedRules({ setup: broken, enabled, atStart: enabled, own: { home } }), ['pre_vote']);
 });

@@ -24,7 +24,7 @@ function verdict(run = {}, declared = 'holds') {
     verdict: { declared, fixedBy: [], fixedWithout: [] },
     properties: [{ id: 'complete', title: 'Leader completeness', help: '' }],
   };
-  const { standing, words, frame } = verdictOf({
+  const { status, words, frame } = verdictOf({
     setup,
     outcome: HOLDS,
     now: FINE,
@@ -33,7 +33,7 @@ function verdict(run = {}, declared = 'holds') {
     isScript: true,
     ...run,
   });
-  return `${standing} ${frame}: ${words}`;
+  return `${status} ${frame}: ${words}`;
 }
 
 test('unchecked properties are reported as unchecked', () => {

@@ -14,11 +14,11 @@ import { cardColumns, indicesOf } from '../../view/parts/card-columns.js';
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
 /** @typedef {import('./table-series.js').Table} Table */
-/** @typedef {Pick<import('./table-series.js').Series, 'tables' | 'told' | 'explanation'>} Tables */
+/** @typedef {Pick<import('./table-series.js').Series, 'tables' | 'mainCount' | 'explanation'>} Tables */
 /** @typedef {ReturnType<typeof describeCard>} Described */
 
 /** @param {Scene} scene @param {Tables} series @param {number} index */
-export function describeCard(scene, { tables, told, explanation }, index) {
+export function describeCard(scene, { tables, mainCount, explanation }, index) {
   const { lab, shown, model } = scene;
   const { setup } = lab;
   const table = tables[index] ?? { frame: 0, since: 0 };
@@ -32,8 +32,8 @@ export function describeCard(scene, { tables, told, explanation }, index) {
     storyFrames: written ? shown.written.map(({ frame }) => frame) : [],
     messageIds: written?.messages ?? [],
     ownColumns: indicesOf(setup, table.columns ?? []),
-    sharedColumns: indicesOf(setup, (index < told && explanation?.columns) || []),
-    isTold: index < told,
+    sharedColumns: indicesOf(setup, (index < mainCount && explanation?.columns) || []),
+    isMain: index < mainCount,
     isFailure: table.frame === explanation?.frame,
     isMistake: Boolean(table.instead),
   };
@@ -56,7 +56,7 @@ export function describeCard(scene, { tables, told, explanation }, index) {
     frame,
     marked: plan.since === frame.since ? frame : frameSince(plan.since),
     when: showsSteps(scene) ? stepLabel : clockOf(lab)(timeOf(scene, table, frame)),
-    wishes: { ranks, columns, isNamed: columns.length > 0, isWhole: Boolean(written) },
+    preferences: { ranks, columns, isNamed: columns.length > 0, isWhole: Boolean(written) },
   };
 }
 

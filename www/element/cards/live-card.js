@@ -58,7 +58,7 @@ function present(scene) {
   const { named, preferred = [], columnChoice: choice } = shown;
   const fixed = shown.home ? Object.keys(shown.home.live) : undefined;
   const ranks = liveColumns(setup, frame.rows, { used: shownColumns(scene), preferred, fixed, named, choice });
-  const wishes = { ranks, columns: named, isNamed: named.length > 0 };
+  const preferences = { ranks, columns: named, isNamed: named.length > 0 };
   return {
     picture: {
       ...common,
@@ -73,7 +73,7 @@ function present(scene) {
       rate: 0,
       isCompact: true,
     },
-    table: asCard({ ...common, ...wishes, isPlaying: true }),
+    table: asCard({ ...common, ...preferences, isPlaying: true }),
     requests: lab.requests({ since: last, frame: last }),
     health: lab.health(last),
   };

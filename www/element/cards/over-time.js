@@ -31,7 +31,7 @@ export function drawOverTime(scene) {
   const { series, home } = shown;
   if (isUnrecorded(scene)) send({ do: 'record' });
   if (!series || (shown.isSkimmed && layout.panes['over-time'].firstChild)) return;
-  const { tables, told, isPending, explanation } = series;
+  const { tables, mainCount, isPending, explanation } = series;
   const current = tables.findLastIndex(({ frame }) => frame <= status.frame);
   const isAuthored = stopsOf(shown, status).length > 0;
   const isWritten = tables.some(({ written }) => written);
@@ -70,7 +70,7 @@ export function drawOverTime(scene) {
     layout.panes['over-time'],
     {
       ...cards,
-      told,
+      mainCount,
       current,
       isSelected: (isAtTable || isPlaying) && !isAtLiveCard,
       isWaiting: isPending || isPlaying || isRealTime,
@@ -125,7 +125,7 @@ export function cardsData(scene, series) {
 function fillCard(scene, series, index, hosts) {
   const { lab, shown } = scene;
   const card = describeCard(scene, series, index);
-  const { table, plan, frame, marked, when, wishes } = card;
+  const { table, plan, frame, marked, when, preferences } = card;
   const { badge, sides, caption, requests, health } = plan;
   noteUsedColumns({ shown, model: { frame } });
   const still = { setup: lab.setup, caption: when, isInteractive: isInteractive(scene), isCompact: true };
@@ -137,7 +137,7 @@ function fillCard(scene, series, index, hosts) {
 
   /** @type {import('../../view/cards/over-time.js').Card['drawTable']} */
   const drawTable = (nodes) =>
-    renderTable(hosts.table, asCard({ ...still, ...wishes, frame: marked, nodes }, sides), send);
+    renderTable(hosts.table, asCard({ ...still, ...preferences, frame: marked, nodes }, sides), send);
   const picture = hosts.picture && pictureOf(scene, series, card);
   if (hosts.picture && picture)
     renderCluster(hosts.picture, { ...still, ...picture, atMs: frame.timeMs, rate: 0 }, send);

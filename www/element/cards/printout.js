@@ -17,7 +17,7 @@ export function authoredTables({ shown, model }) {
     since: all[index - 1]?.frame ?? 0,
     ...(table && { written: table, timeMs: table.timeMs ?? undefined }),
   }));
-  return { tables, told: 0 };
+  return { tables, mainCount: 0 };
 }
 
 /** @param {Scene} scene */

@@ -1,6 +1,6 @@
 /**
  * Chooses the tables of Over time: the author's tables or frames, or else the engine's choice. A failure that is known
- * from the start is told by the steps or the tables of its explanation, and a replay with other rules has tables at the
+ * from the start is explained by the steps or the tables of its explanation, and a replay with other rules has tables at the
  * same moments.
  *
  * No table is shown until that is settled. From then on tables are only appended, unless the reader asks for others.
@@ -29,11 +29,11 @@ import { hasSteps } from '../../text/chain.js';
  * @property {number} branch
  * @property {Table[]} tables
  * @property {boolean} isPending - the scenario is being recorded, or its failure explained
- * @property {number} told - how many of the tables, from the first on, tell the failure or its replay
- * @property {boolean} canTell - the user can choose between those and all tables
- * @property {Explanation | null | undefined} [explanation] - the one that the told tables come from
+ * @property {number} mainCount - the number of main tables: the first ones, which explain the failure or its replay
+ * @property {boolean} hasMain - the user can choose between those and all tables
+ * @property {Explanation | null | undefined} [explanation] - the one that the main tables come from
  * @property {Explanation['steps']} [steps] - the rows that are shown instead of cards; `tables` has their frames
- * @property {boolean} [hasSteps] - the failure can be told by such rows
+ * @property {boolean} [hasSteps] - the failure can be explained by such rows
  * @property {boolean} [hasLiveCard] - the cluster runs on without a script
  * @property {boolean} [isAtLiveCard] - no earlier table is selected
  * @property {boolean} [canGoOn] - Forward leads beyond the last table
@@ -46,9 +46,9 @@ import { hasSteps } from '../../text/chain.js';
  * @property {string} extent - identifies how much of the run `usual` covers
  * @property {number} [judged] - the last frame that the home screen has considered for a table
  * @property {Table[]} added - those of steps that the reader or the author has asked for
- * @property {boolean} [isTold] - whether the tables tell the failure; undefined until the first are shown
+ * @property {boolean} [showsMain] - whether the main tables are shown; undefined until the first are shown
  * @property {boolean} [hasTimes] - the tables are headed by their times
- * @property {number} [failure] - the frame of the failure to tell
+ * @property {number} [failure] - the frame of the failure to explain
  * @property {Explanation | null} [rows] - what has become of a failure's steps, now that edited code does not fail
  */
 
@@ -68,7 +68,7 @@ export function chooseTables(scene) {
   const { branch } = model.status;
   const seen = shown.seenTables.get(branch) ?? inherited(scene);
   shown.seenTables.set(branch, seen);
-  const plain = { branch, tables: seen.usual, isPending: false, told: 0, canTell: false };
+  const plain = { branch, tables: seen.usual, isPending: false, mainCount: 0, hasMain: false };
   if (isUnrecorded(scene)) return { ...plain, isPending: true };
   const story = storyOf(scene, seen);
   if (story) return { ...plain, ...story };
@@ -76,30 +76,36 @@ export function chooseTables(scene) {
   if (stops.length > 0) return { ...plain, tables: appended([], stops) };
   extend(scene, seen);
   if (shown.home || (shown.isGuided && !shown.isExplained)) {
-    if (shown.home) seen.isTold = false;
+    if (shown.home) seen.showsMain = false;
     return { ...plain, tables: seen.usual };
   }
 
-  chooseFailureToTell(scene, seen);
+  chooseFailureToExplain(scene, seen);
   const { failure } = seen;
   const replayed = failure === undefined ? replayedBy(scene) : undefined;
   const explanation = failure === undefined ? (replayed ?? seen.rows) : failureAt(scene, failure).explanation;
-  if (lab.realTime?.isRunning) seen.isTold ??= false;
-  if (failure !== undefined && explanation === undefined && seen.isTold !== false)
+  if (lab.realTime?.isRunning) seen.showsMain ??= false;
+  if (failure !== undefined && explanation === undefined && seen.showsMain !== false)
     return { ...(shown.series?.branch === branch ? shown.series : { ...plain, tables: [] }), isPending: true };
   if (explanation && !replayed && hasSteps(explanation)) {
-    seen.isTold ??= true;
-    if (seen.isTold) return { ...plain, ...bySteps(explanation, model.start) };
-    return { ...plain, tables: withAdded(scene, seen, seen.usual, null), canTell: true, hasSteps: true };
+    seen.showsMain ??= true;
+    if (seen.showsMain) return { ...plain, ...bySteps(explanation, model.start) };
+    return { ...plain, tables: withAdded(scene, seen, seen.usual, null), hasMain: true, hasSteps: true };
   }
   const own = explanation?.tables ?? [];
   const chosen = replayed ? inReplay(scene, own) : own.map((table, index) => labelled(table, index, own));
-  seen.isTold ??= chosen.length > 0;
-  const told = seen.isTold ? chosen : [];
+  seen.showsMain ??= chosen.length > 0;
+  const mainTables = seen.showsMain ? chosen : [];
   const frames = seen.usual.map(({ frame }) => frame);
-  const tables = withAdded(scene, seen, told.length > 0 ? appended(told, frames) : seen.usual, explanation);
-  const count = tables.findLastIndex((table) => told.includes(table)) + 1;
-  return { ...plain, tables, told: count, canTell: chosen.length > 0, explanation: count > 0 ? explanation : null };
+  const tables = withAdded(scene, seen, mainTables.length > 0 ? appended(mainTables, frames) : seen.usual, explanation);
+  const count = tables.findLastIndex((table) => mainTables.includes(table)) + 1;
+  return {
+    ...plain,
+    tables,
+    mainCount: count,
+    hasMain: chosen.length > 0,
+    explanation: count > 0 ? explanation : null,
+  };
 }
 
 /**
@@ -118,14 +124,14 @@ function storyOf(scene, seen) {
       return { frame, since, timeMs: timeMs ?? undefined, label: headline, written };
     });
   if (own.length === 0) return null;
-  const canTell = shown.controls === 'full';
-  seen.isTold ??= true;
-  const wantsAll = canTell && !seen.isTold;
+  const hasMain = shown.controls === 'full';
+  seen.showsMain ??= true;
+  const wantsAll = hasMain && !seen.showsMain;
   if (wantsAll || acted < Infinity) extend(scene, seen);
-  if (wantsAll) return { tables: withAdded(scene, seen, seen.usual, null), canTell };
+  if (wantsAll) return { tables: withAdded(scene, seen, seen.usual, null), hasMain };
   const later = seen.usual.map(({ frame }) => frame).filter((frame) => frame >= acted);
   const tables = withAdded(scene, seen, appended(own, later), null);
-  return { tables, canTell, told: canTell ? tables.findLastIndex(({ written }) => written) + 1 : 0 };
+  return { tables, hasMain, mainCount: hasMain ? tables.findLastIndex(({ written }) => written) + 1 : 0 };
 }
 
 /** @param {Explanation} explanation @param {number} start */
@@ -149,7 +155,7 @@ function inherited({ shown: { series, seenTables }, model: { status } }) {
   if (!series || series.branch !== parent || fork === 0) return { usual: [], extent: '', added: [] };
   const tables = series.steps ? (seenTables.get(series.branch)?.usual ?? []) : series.tables;
   const before = tables.filter(({ frame }) => frame <= fork);
-  return { usual: appended(before, [fork + 1]), extent: '', added: [], isTold: false };
+  return { usual: appended(before, [fork + 1]), extent: '', added: [], showsMain: false };
 }
 
 /** Appends the tables of the frames that are new. @param {Scene} scene @param {Seen} seen */
@@ -172,19 +178,19 @@ function extend({ lab, shown, model: { status, isPlaying, isToRun, frame } }, se
 }
 
 /**
- * The failure to tell is the main one, until the user follows another or goes to one that has no table.
+ * The failure to explain is the main one, until the user follows another or goes to one that has no table.
  * @param {Scene} scene
  * @param {Seen} seen
  */
-function chooseFailureToTell(scene, seen) {
+function chooseFailureToExplain(scene, seen) {
   const { lab, shown, model } = scene;
   const { frame } = model.status;
   const hasTable = shown.series?.tables.some((table) => table.frame === frame);
   const asked = shown.followed?.frame ?? (isFailure(scene, frame) && !hasTable && !model.isPlaying ? frame : undefined);
-  const isKept = seen.isTold && isFailure(scene, seen.failure);
+  const isKept = seen.showsMain && isFailure(scene, seen.failure);
   const main = isKept ? seen.failure : mainFailureOf(lab, model.marks);
   // The tables of a replay stay if it fails later on.
-  if (asked !== undefined || !seen.isTold || seen.failure !== undefined || seen.rows) seen.failure = asked ?? main;
+  if (asked !== undefined || !seen.showsMain || seen.failure !== undefined || seen.rows) seen.failure = asked ?? main;
 }
 
 /** @param {Scene} scene @param {number | undefined} frame */
@@ -205,9 +211,9 @@ function withAdded(scene, seen, tables, explanation) {
   const lacks = (/** @type {Table[]} */ some, /** @type {number} */ at) => !some.some((table) => table.frame === at);
   if (!model.isPlaying && lacks(tables, frame) && lacks(seen.added, frame)) {
     const line = explanation && followedLine(scene, explanation);
-    const isOpening = frame === shown.placedFrame && frame < frames;
+    const isPlaced = frame === shown.placedFrame && frame < frames;
     if (line) seen.added.push(closeUp(line));
-    else if (isOpening || isFailure(scene, frame))
+    else if (isPlaced || isFailure(scene, frame))
       seen.added.push({ frame, since: tables.findLast((table) => table.frame < frame)?.frame ?? 0 });
   }
   shown.placedFrame = undefined;

@@ -78,7 +78,7 @@ function drawViewMenu(scene, hasStops) {
   const { series, tab } = shown;
   const speeds = SPEEDS.includes(model.speed) ? SPEEDS : [...SPEEDS, model.speed].sort((a, b) => a - b);
   const listed = VIEWS.find(({ id }) => id === tab)?.partOf ?? tab;
-  const otherTables = series?.told ? 'All tables' : series?.hasSteps ? 'Show the steps' : 'Main tables';
+  const otherTables = series?.mainCount ? 'All tables' : series?.hasSteps ? 'Show the steps' : 'Main tables';
   renderViewMenu(
     layout.viewMenu,
     {
@@ -88,7 +88,7 @@ function drawViewMenu(scene, hasStops) {
         isShown: id === listed,
       })),
       hasColumns: (tab === 'state' || tab === 'over-time') && !shown.isGuided,
-      otherTables: series?.canTell ? otherTables : '',
+      otherTables: series?.hasMain ? otherTables : '',
       unit: series ? 'key' : shown.unit,
       speed: model.speed,
       speeds: speeds.map((value) => ({ value, words: speedWords(value) })),

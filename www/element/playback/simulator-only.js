@@ -61,7 +61,7 @@ export function simulatorOnly(follower) {
   return ({ lab, layout }) => {
     const isPresent = Boolean(lab.realTime?.isAtPresent());
     const root = /** @type {ShadowRoot} */ (layout.body.getRootNode());
-    setAttribute(layout.panels.shake.body, 'data-simulated', true);
+    setAttribute(layout.panels['random-faults'].body, 'data-simulated', true);
     for (const form of root.querySelectorAll('[data-simulated]'))
       setAttribute(form, 'data-unreal', isPresent && FORM_REASON);
     for (const control of root.querySelectorAll('button, [data-simulated] :is(input, select)')) {

@@ -49,8 +49,8 @@ export async function openRun(host, given, show, signal) {
   const watcher = watcherOf(show);
   const { onOutline, cancel } = outliner(host, signal);
   // A built-in scenario tells its story only in the cards.
-  const mayTellStory = wanted.text !== null || Boolean(wanted.src) || host.getAttribute('view') === 'over-time';
-  const opened = await openWanted({ ...wanted, frame, mayTellStory, watcher, onOutline }, signal).finally(cancel);
+  const allowsBrokenStory = wanted.text !== null || Boolean(wanted.src) || host.getAttribute('view') === 'over-time';
+  const opened = await openWanted({ ...wanted, frame, allowsBrokenStory, watcher, onOutline }, signal).finally(cancel);
   if (signal.aborted) opened.lab.dispose();
   signal.throwIfAborted();
   opened.lab.setup.title = plainTitle(opened.lab.setup);
@@ -93,7 +93,7 @@ export async function openRun(host, given, show, signal) {
  * @param {import('../../run/open.js').Opened} opened
  * @param {import('../../engine/shapes.js').WrittenTable[]} written
  * @param {AbortSignal} signal
- * @returns {Promise<import('../../run/play/stops.js').Stop[]>} one for each table, if the story is told
+ * @returns {Promise<import('../../run/play/stops.js').Stop[]>} one for each table, if the story is shown
  */
 async function beginStory(host, { text, src }, opened, written, signal) {
   const view = host.getAttribute('view');

@@ -44,7 +44,7 @@ export function ladderData({ lab: { setup }, model: { status }, shown }) {
     return {
       id,
       title: isOwn && step !== own ? `${title}: the same rules as ${named}` : title,
-      standing: branch === null ? 'open' : (shown.verdicts.get(branch) ?? 'open'),
+      status: branch === null ? 'open' : (shown.verdicts.get(branch) ?? 'open'),
       command,
     };
   };

@@ -80,15 +80,15 @@ const SECTIONS = {
     draw: (body, { model, send }) => renderParams(body, { params: model.frame.network, word: 'network' }, send),
   },
   // It fills itself once its code has loaded.
-  shake: { draw: (body, { send }) => body.firstChild || send({ do: 'shake' }) },
+  'random-faults': { draw: (body, { send }) => body.firstChild || send({ do: 'random-faults' }) },
   faults: {
     note: ({ model: { frame } }) => (frame.standing.length === 0 ? '' : `${frame.standing.length} active`),
     draw: (body, scene) => {
       const { standing: faults, params } = scene.model.frame;
-      const standing = faults.map((fault) => ({ ...fault, undoVerb: scene.lab.parseAction(fault.undo).verb }));
+      const active = faults.map((fault) => ({ ...fault, undoVerb: scene.lab.parseAction(fault.undo).verb }));
       const names = { names: present(scene), up: named(scene, 'running'), down: named(scene, 'crashed', 'left') };
       const { kinds } = scene.lab.setup;
-      renderFaults(body, { standing, ...names, kinds, params: params.map(({ id }) => id) }, scene.send);
+      renderFaults(body, { active, ...names, kinds, params: params.map(({ id }) => id) }, scene.send);
     },
   },
   requests: { draw: drawRequests },
@@ -114,7 +114,7 @@ export function drawPanels(scene) {
   const hasAssertions = !shown.isFree && !shown.isGuided && !isChanged(lab, model.marks);
   const checks = {
     properties: lab.setup.properties,
-    standings: model.frame.properties,
+    statuses: model.frame.properties,
     expectations: hasAssertions ? model.status.outcome.expectations : [],
     requirements: () => lab.requirements(),
     isAlone: isFixed,
@@ -194,7 +194,7 @@ function drawRules(body, { lab, model: { frame }, send, shown }) {
     body,
     {
       rules: lab.setup.rules,
-      standing: frame.rules,
+      enabled: frame.rules,
       baseline: baselineOf(lab.setup),
       words: rulesOf(lab.setup, frame.rules),
       fixedBy: lab.setup.verdict?.fixedBy ?? [],

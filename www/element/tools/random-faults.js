@@ -49,7 +49,7 @@ const SEED_MAX = 1_000_000_000;
 
 /** Builds the panel on the first call. @param {PanelNeeds} needs */
 export function buildRandomFaults(needs) {
-  const { body } = needs.layout.panels.shake;
+  const { body } = needs.layout.panels['random-faults'];
   if (body.firstChild) return;
   const progress = h('p', { class: 'help' });
   const openScript = (/** @type {string} */ script) => needs.send({ do: 'open', scenario: null, script });

@@ -94,10 +94,10 @@ function drawAbout({ lab, layout, shown, model, send }) {
 function resultsOf({ branch, branches }, { verdicts }) {
   if (verdicts.get(branch) === 'open') return [];
   return branches.flatMap(({ id, name }) => {
-    const standing = verdicts.get(id) ?? 'open';
-    if (standing === 'open') return [];
-    const verb = standing === 'holds' ? 'passes' : 'fails';
-    return [{ branch: id, standing, words: branches.length > 1 ? `${verb} in “${name}”` : verb }];
+    const status = verdicts.get(id) ?? 'open';
+    if (status === 'open') return [];
+    const verb = status === 'holds' ? 'passes' : 'fails';
+    return [{ branch: id, status, words: branches.length > 1 ? `${verb} in “${name}”` : verb }];
   });
 }
 

@@ -115,7 +115,7 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
     const since = sinceMs === null ? beforeLatestTable(lab) : lab.frameAt(sinceMs, 'all');
     if (chapter?.since) void compareWith(element, Number(chapter.since));
     else if (since !== undefined) void compareWith(element, since);
-    // Any command ends the opening state, in which no change is marked.
+    // Any command ends the untouched state, in which no change is marked.
     else if (lab.status().timeMs > 0) void sendCommand(element, { do: 'redraw' });
     void showColumnsOf(card, at);
     // Progress that an earlier version has stored has no count.
@@ -374,10 +374,10 @@ async function tryIt(card, chapter) {
   const { actions, see, seeAtEnd } = chapter;
   const { element } = card;
   const lab = await element.ready;
-  const standing = lab.frame({ frame: 0 }).rules;
+  const enabled = lab.frame({ frame: 0 }).rules;
   for (const action of actions.slice(card.tried)) {
     if (noticeChange(card)) return false;
-    const turn = turnOf(action, lab.setup, standing);
+    const turn = turnOf(action, lab.setup, enabled);
     if (turn.do === 'act') card.changes += 1;
     if (turn.do === 'replay') card.changes += turn.lines.length;
     if (turn.do === 'act') await element.act(turn.line);

@@ -47,12 +47,14 @@ export async function openChapter(host, options, signal) {
   const sheet = await withTimeout(loadStyle(), 'The tour could not be loaded.');
   listed ??= (await engine.listTours?.()) ?? [];
   const tours = listed;
-  const wish = splitAddress(options.tour);
-  const tour = await tourNamed(tours, wish.id);
+  const address = splitAddress(options.tour);
+  const tour = await tourNamed(tours, address.id);
   signal.throwIfAborted();
   const known = places.get(host);
   const place =
-    known?.named === options.tour ? known : { named: options.tour, at: chapterIndex(tour, wish.chapter), focus: null };
+    known?.named === options.tour
+      ? known
+      : { named: options.tour, at: chapterIndex(tour, address.chapter), focus: null };
   places.set(host, { ...place, focus: null });
   const chapter = /** @type {Tour['chapters'][number]} */ (tour.chapters[place.at]);
   // A chapter's text only matches its own run, so ignore the attributes that would change it.

@@ -33,7 +33,7 @@ const HERE = 'here';
  * @typedef {object} Shown
  * @property {Setup} setup
  * @property {import('../../engine/messages.js').Parser} parser
- * @property {boolean[]} standing - whether each rule is enabled
+ * @property {boolean[]} enabled - whether each rule is enabled
  * @property {boolean[]} atStart - the same before the first step
  * @property {Awaited<ReturnType<typeof import('../../run/homes.js').homeOf>>} own - what the protocol declares for the page
  * @property {() => Pick<HuntAsked, 'script' | 'moment'>} moment - returns the run's current position
@@ -45,12 +45,12 @@ export const memoryLimit = () => (matchMedia('(pointer: coarse)').matches ? PHON
 /**
  * The rules to search without, of which the form takes two: those that the user has turned off, or else one that the
  * script turns off. Our protocols fail only without a rule, but authors look for bugs in their code as it is.
- * @param {Pick<Shown, 'setup' | 'standing' | 'atStart' | 'own'>} shown
+ * @param {Pick<Shown, 'setup' | 'enabled' | 'atStart' | 'own'>} shown
  * @returns {string[]} their ids
  */
-export function suspectedRules({ setup, standing, atStart, own }) {
+export function suspectedRules({ setup, enabled, atStart, own }) {
   const usual = setup.rules.filter((rule) => rule.default);
-  const off = usual.filter((rule) => standing[setup.rules.indexOf(rule)] === false);
+  const off = usual.filter((rule) => enabled[setup.rules.indexOf(rule)] === false);
   const switched = off.filter((rule) => atStart[setup.rules.indexOf(rule)]);
   if (switched.length > 0) return switched.map(({ id }) => id);
   // A script may do without optimisations such as PreVote, which is no fault to look for.
@@ -138,7 +138,7 @@ export function createForm() {
       offerReach();
     },
     choose,
-    kind: () => (goal.value === ALTERNATIVES ? 'roads' : 'hunt'),
+    kind: () => (goal.value === ALTERNATIVES ? 'alternatives' : 'search'),
     /** @param {Shown} shown @returns {HuntAsked} */
     asked: ({ setup, moment }) => ({
       protocol: setup.protocol.key,

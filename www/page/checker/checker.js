@@ -56,7 +56,7 @@ export function createChecker(options) {
   const form = createForm();
   const status = h('p', { class: 'checker-status', role: 'status' });
   const result = h('div', { class: 'checker-result', hidden: true });
-  const roads = createAlternatives(options.play);
+  const alternatives = createAlternatives(options.play);
   const older = h('p', { class: 'checker-older', text: OLDER, hidden: true });
   options.container.replaceChildren(form.element, status, older, result);
   /** The code that the result is for. @type {string | undefined} */
@@ -70,7 +70,7 @@ export function createChecker(options) {
     const [draw, began] = [createResult(result, search), performance.now()];
     /** @type {HuntKnown | null} */
     let known = null;
-    const end = startSearch('hunt', asked, {
+    const end = startSearch('search', asked, {
       hear: (now) => {
         known = now;
         setText(status, progressWords(now));
@@ -96,21 +96,21 @@ export function createChecker(options) {
     event.preventDefault();
     if (!shown) return;
     stop();
-    roads.stop();
+    alternatives.stop();
     const asked = { ...form.asked(shown), core: shown.setup.core };
     setText(status, '');
     searched = ownPlugin(shown.setup)?.js;
     show(older, false);
     result.replaceChildren();
-    show(result, form.kind() === 'roads');
-    if (form.kind() === 'roads') roads.show(result, asked);
+    show(result, form.kind() === 'alternatives');
+    if (form.kind() === 'alternatives') alternatives.show(result, asked);
     else
       startFailureSearch(asked, {
         ...options,
         setup: shown.setup,
         parser: shown.parser,
         rules: asked.off ?? [],
-        showAlternatives: roads.show,
+        showAlternatives: alternatives.show,
       });
   });
   form.stop.addEventListener('click', () => stop());
@@ -118,7 +118,7 @@ export function createChecker(options) {
     show: (now) => {
       const { module, script, core } = now.setup;
       const isNew = shown?.setup.module !== module || shown.setup.script !== script || shown.setup.core !== core;
-      const isSwitched = shown?.standing.join() !== now.standing.join();
+      const isSwitched = shown?.enabled.join() !== now.enabled.join();
       shown = now;
       show(older, searched !== undefined && searched !== ownPlugin(now.setup)?.js);
       if (isNew) form.offer(now);
@@ -126,7 +126,7 @@ export function createChecker(options) {
     },
     stop: () => {
       stop();
-      roads.stop();
+      alternatives.stop();
     },
   };
 }
@@ -219,7 +219,7 @@ function renderSchedule(found, search, latest) {
 function createAlternatives(play) {
   const [summary, list] = [h('p', { role: 'status' }), h('ul', {})];
   const halt = press('Stop and keep', () => stop(), 'checker-link');
-  const element = h('div', { class: 'checker-roads' }, summary, halt, list);
+  const element = h('div', { class: 'checker-alternatives' }, summary, halt, list);
   let end = () => {};
   const stop = () => {
     end();
@@ -241,7 +241,7 @@ function createAlternatives(play) {
       list.replaceChildren();
       setText(summary, 'Searching …');
       show(halt, true);
-      end = startSearch('roads', asked, {
+      end = startSearch('alternatives', asked, {
         hear: (map) => {
           show(halt, !map.isOver);
           // The step was replaced by a shorter schedule.

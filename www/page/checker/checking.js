@@ -50,7 +50,7 @@ export function createChecking({ container, shown, run, runToFailure, takeMissio
     );
     const moment = () => momentOf(shown());
     const rulesAt = (/** @type {number} */ frame) => lab.frame({ frame, isTextOnly: true }).rules;
-    const rules = { standing: rulesAt(lab.status().frame), atStart: rulesAt(0) };
+    const rules = { enabled: rulesAt(lab.status().frame), atStart: rulesAt(0) };
     Promise.all([checker, homeOf({ lab, isFree: shown().isFree })])
       .then(([panel, own]) => panel.show({ setup: lab.setup, parser: lab, ...rules, own, moment }))
       .catch(forget);

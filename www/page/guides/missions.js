@@ -67,7 +67,7 @@ export function createMissionCard(element, { mission, isShown, hasFocus }, page)
   const panel = { element, mission, isShown, hints: 0, ...partsOf() };
   panel.ask.addEventListener('click', () => {
     panel.hints += 1;
-    draw(panel, standing);
+    draw(panel, progress);
     // Move focus off the button that was just hidden.
     if (panel.ask.hidden) panel.look.focus();
   });
@@ -75,19 +75,19 @@ export function createMissionCard(element, { mission, isShown, hasFocus }, page)
   panel.again.addEventListener('click', () => page.restart(false));
   panel.go.addEventListener('click', page.next);
   panel.more.addEventListener('click', page.library);
-  let standing = { actions: 0, spoiled: '', isDone: false };
-  draw(panel, standing);
+  let progress = { actions: 0, spoiled: '', isDone: false };
+  draw(panel, progress);
 
   /** @param {import('../../engine/messages.js').Lab} lab */
   const begin = async (lab) => {
-    const standingNow = followMission(lab, mission);
+    const progressNow = followMission(lab, mission);
     const look = () => {
-      const before = standing;
-      standing = standingNow();
-      draw(panel, standing);
-      if (before.isDone || !standing.isDone || standing.spoiled !== '') return;
+      const before = progress;
+      progress = progressNow();
+      draw(panel, progress);
+      if (before.isDone || !progress.isDone || progress.spoiled !== '') return;
       void element.pause();
-      if (!isShown) page.done(starsFor(mission, standing.actions));
+      if (!isShown) page.done(starsFor(mission, progress.actions));
     };
     for (const name of CHANGES) element.addEventListener(name, look);
     look();
@@ -100,7 +100,7 @@ export function createMissionCard(element, { mission, isShown, hasFocus }, page)
   return panel.container;
 }
 
-/** @param {Panel} panel @param {import('../../run/guides/mission.js').Standing} standing */
+/** @param {Panel} panel @param {import('../../run/guides/mission.js').Progress} progress */
 function draw({ element, mission, isShown, hints, ...parts }, { actions, spoiled, isDone }) {
   const isWon = isDone && spoiled === '';
   const all = hintsOf(mission, element.lab);

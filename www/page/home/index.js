@@ -52,9 +52,9 @@ export class HomeScreen {
       history.replaceState(entryOf(run), '');
       return;
     }
-    const opening = home === homes[0] && runs.shown().element.querySelector('.opening');
+    const prerendered = home === homes[0] && runs.shown().element.querySelector('.prerendered');
     this.#start(home);
-    if (opening) runs.shown().element.append(opening);
+    if (prerendered) runs.shown().element.append(prerendered);
   }
 
   /** @param {Home} home */

@@ -169,7 +169,7 @@ function typed({ field, chosen }) {
 
 /** @param {Picker} picker @param {PickerTab} tab */
 function tabOf(picker, tab) {
-  const look = { type: 'button', role: 'tab', tabindex: -1, 'aria-controls': picker.list.id, 'data-shelf': tab };
+  const look = { type: 'button', role: 'tab', tabindex: -1, 'aria-controls': picker.list.id, 'data-section': tab };
   const button = h('button', { ...look, text: TABS[tab] });
   button.addEventListener('click', () => turnTo(picker, tab));
   return button;
@@ -216,7 +216,7 @@ function open(picker, wanted) {
   const left = filterGroups(groups, wanted, picker.tab);
   const tab = plain(wanted) === '' ? picker.tab : null;
   for (const button of tabs.querySelectorAll('button'))
-    setAttribute(button, 'aria-selected', String(button.dataset['shelf'] === tab));
+    setAttribute(button, 'aria-selected', String(button.dataset['section'] === tab));
   list.setAttribute('aria-label', tab === null ? 'Matches' : TABS[tab]);
   setAttribute(list, 'data-shown', tab);
   list.replaceChildren(...left.map((group, index) => groupOf(group, `${list.id}-${index}`, list.id, chosen.id)));

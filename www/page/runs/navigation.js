@@ -8,7 +8,7 @@ import { entryOf } from './screens.js';
 /** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
 /**
  * `isInPlace`: the browser's history has the run's entry already.
- * @typedef {Partial<import('./runs.js').Opening> & {isInPlace?: boolean}} Options
+ * @typedef {Partial<import('./runs.js').OpenOptions> & {isInPlace?: boolean}} Options
  */
 
 export class Navigation {

@@ -34,7 +34,7 @@ import { STAGING } from '../../element/tour/question.js';
  */
 
 /**
- * @typedef {object} Opening
+ * @typedef {object} OpenOptions
  * @property {Run['scenario']} scenario
  * @property {boolean} isEdited
  * @property {string | null} seed - used unless the script sets one
@@ -96,7 +96,7 @@ export function createRuns(first) {
 
   /**
    * @param {string | null} text - the script, or null to open the run that the URL names
-   * @param {Opening} options
+   * @param {OpenOptions} options
    */
   function open(text, { scenario, isEdited, seed, past, startAt, isNext = false, plugin }) {
     const element = /** @type {ConsensusLab} */ (shown.element.cloneNode(false));

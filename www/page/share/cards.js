@@ -60,7 +60,7 @@ export async function figureOfMoment(element, columns) {
   const card =
     shown.series && index >= 0
       ? tableCard(scene, shown.series, index)
-      : tableCard({ ...scene, shown: { ...shown, named } }, { tables: [{ frame, since }], told: 0 }, 0);
+      : tableCard({ ...scene, shown: { ...shown, named } }, { tables: [{ frame, since }], mainCount: 0 }, 0);
   return { title: titleOf(scene), cards: [card], notes: [] };
 }
 
@@ -81,13 +81,13 @@ async function tablesOf({ lab, shown, model: { status } }) {
   const { series, written } = shown;
   if (series && !series.steps && !series.isPending) return series;
   if (written.length === 0 || status.branch !== 0 || shown.hasActions)
-    return { tables: appended([], tablesToEnd(lab, status)), told: 0 };
+    return { tables: appended([], tablesToEnd(lab, status)), mainCount: 0 };
   const frames = written.map(({ frame }) => frame);
   const { length } = await recordStops(lab, frames, new AbortController().signal);
   const tables = written
     .slice(0, length)
     .map((table) => ({ frame: table.frame, since: table.since, timeMs: table.timeMs ?? undefined, written: table }));
-  return { tables, told: 0 };
+  return { tables, mainCount: 0 };
 }
 
 /** @param {Scene} scene */
@@ -99,11 +99,11 @@ function titleOf({ lab: { setup }, model: { status } }) {
 function tableCard(scene, series, index) {
   const { setup } = scene.lab;
   const card = describeCard(scene, series, index);
-  const { table, plan, frame, marked, when, wishes } = card;
+  const { table, plan, frame, marked, when, preferences } = card;
   const { named, messages, links, lines } = pictureOf(scene, series, card);
   const { caption, health } = plan;
   const hub = setup.columns.findIndex(({ id }) => id === setup.appearance.hubColumn);
-  const ranked = [...wishes.ranks].map(([index, rank]) => ({ index, rank }));
+  const ranked = [...preferences.ranks].map(([index, rank]) => ({ index, rank }));
   return {
     frame: frame.frame,
     since: frame.since,
@@ -119,7 +119,7 @@ function tableCard(scene, series, index) {
     hasNamedMessages: named.length > 0,
     messages: named.length > 0 ? named : messages,
     columns: setup.columns,
-    shown: inOrder(setup, wishes, ranked),
+    shown: inOrder(setup, preferences, ranked),
     indexPrefix: setup.appearance.indexPrefix,
     requests: plan.requests,
     headline: caption.headline,

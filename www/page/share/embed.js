@@ -56,7 +56,7 @@ function keyFramesOf(lab) {
  * narrating), and the main key frames.
  * @param {Offer['lab']} lab
  */
-function openingsOf(lab) {
+function startFramesOf(lab) {
   const frames = [lab.status().frame, lab.neighbour(-1, 'key'), ...keyFramesOf(lab)];
   return Object.fromEntries(frames.map((frame) => [`Step ${frame}: ${headlineAt(lab, frame)}`, `${frame}`]));
 }
@@ -76,7 +76,7 @@ function fieldsOf({ lab, tab }) {
     View: menuOf('view', Object.fromEntries(views)),
     Controls: menuOf('controls', { 'play and step': 'mini', 'the whole lab': 'full', none: 'none' }),
     Theme: menuOf('theme', { 'match the page': '', light: 'light', dark: 'dark', 'black on white': 'paper' }),
-    'Opens at': menuOf('frame', openingsOf(lab)),
+    'Opens at': menuOf('frame', startFramesOf(lab)),
     'Only these steps': h('input', { name: 'frames', placeholder: '3,7,9', autocomplete: 'off', size: 18 }),
   };
   fields.View.value = tab === 'state' ? '' : tab;
@@ -98,11 +98,11 @@ function lookOf({ Width, Height, View, Controls, Theme }) {
  * @param {ReturnType<typeof fieldsOf>} fields
  * @param {import('../../engine/messages.js').Status} status
  */
-function stepsOf({ 'Opens at': opening, 'Only these steps': chosen }, status) {
+function stepsOf({ 'Opens at': start, 'Only these steps': chosen }, status) {
   const frames = readStops(chosen.value);
   if (frames.some((frame) => frame > status.frames))
     throw new Error(`Only ${status.frames} steps of this run are recorded.`);
-  return { frame: frames[0] ?? Number(opening.value), frames: frames.join() };
+  return { frame: frames[0] ?? Number(start.value), frames: frames.join() };
 }
 
 /** @param {string} source - the address of element.js */
@@ -251,23 +251,23 @@ export async function openEmbed(offer) {
     fields.Height.disabled = fields.Controls.value === 'full';
     // With `frames`, the element opens at the first one.
     fields['Opens at'].disabled = frames.value.trim() !== '';
-    const told = chosenStory();
+    const chosen = chosenStory();
     for (const part of [fields['Opens at'].parentElement, frames.parentElement, suggest])
-      part?.toggleAttribute('hidden', told !== null);
-    story?.part.toggleAttribute('hidden', told === null);
+      part?.toggleAttribute('hidden', chosen !== null);
+    story?.part.toggleAttribute('hidden', chosen === null);
     const { style, ...look } = lookOf(fields);
     for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);
     preview.style.cssText = style;
     let message = '';
     try {
-      const { frames: steps, ...figure } = told ? await showStory(await told.read()) : await showSteps();
+      const { frames: steps, ...figure } = chosen ? await showStory(await chosen.read()) : await showSteps();
       snippet.value = toEmbed({ ...run, js: own?.js, ...figure }, { core, plugin, frames: steps, ...look, style });
     } catch (error) {
       const line = diagnosticOf(error)?.line;
       message = `${line ? `Line ${line}: ` : ''}${messageOf(error)}`;
     }
     setText(statusLine, message);
-    setAttribute(told?.field ?? frames, 'aria-invalid', message !== '');
+    setAttribute(chosen?.field ?? frames, 'aria-invalid', message !== '');
     take.disabled = message !== '';
   };
   let drawn = Promise.resolve();

@@ -25,7 +25,7 @@ const TABLES_MAX = 10;
 /** The core looks no further for a table. */
 const FRAMES_MAX = 50_000;
 /** The number of an explanation's columns that its tables get, as in `render`. */
-const TOLD_COLUMNS = 5;
+const EXPLAINED_COLUMNS = 5;
 
 /**
  * Opens a script with the protocol of another lab, for as long as `use` takes.
@@ -103,13 +103,13 @@ async function draftTables(lab, series) {
   const drafts = chosen.map((table, index) => {
     const { frame, written } = table;
     const caption = lab.caption({ since: chosen[index - 1]?.frame ?? 0, frame });
-    const told = table.headline
+    const explained = table.headline
       ? { headline: table.headline, text: `${table.text ?? ''} ${table.instead ?? ''}` }
       : null;
-    const { headline, text } = written ?? told ?? caption;
+    const { headline, text } = written ?? explained ?? caption;
     // A `columns` line holds for the following tables too.
     const columns =
-      written?.columns ?? (index === 0 ? series?.explanation?.columns.slice(0, TOLD_COLUMNS) : null) ?? [];
+      written?.columns ?? (index === 0 ? series?.explanation?.columns.slice(0, EXPLAINED_COLUMNS) : null) ?? [];
     return {
       frame,
       headline: headline || `Step ${frame}`,

@@ -9,7 +9,7 @@ import { list } from '../../text/format.js';
 /** @typedef {import('../../engine/messages.js').Outcome} Outcome */
 /** @typedef {import('../../engine/messages.js').Standing} Standing */
 /** @typedef {import('../../engine/messages.js').Setup} Setup */
-/** @typedef {{standing: 'open' | 'holds' | 'broken', words: string, frame: number | null}} Verdict */
+/** @typedef {{status: 'open' | 'holds' | 'broken', words: string, frame: number | null}} Verdict */
 
 /** Beyond this many violated properties, only their count is shown. */
 const NAMED_MAX = 2;
@@ -65,35 +65,35 @@ export function verdictOf({
   const step = stepOf(frame ?? 0, start);
   if (isMeasured && outcome.standing === 'broken') {
     const kind = (isAssertionAt?.(frame ?? 0) ?? frame === outcome.frame) ? 'an assertion' : 'an invariant';
-    return { standing: 'broken', words: `${kind} fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
+    return { status: 'broken', words: `${kind} fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
   }
   if (broken.length > 0) {
     const names = broken.length > NAMED_MAX ? `${broken.length} properties` : list(broken);
     const but = isMeasured && outcome.standing === 'holds' ? 'assertions passed, but ' : '';
     return {
-      standing: 'broken',
+      status: 'broken',
       words: `${but}${names} failed at step ${step}`,
       frame,
     };
   }
-  if (isMeasured && outcome.standing === 'open') return { standing: 'open', words: 'no failure so far', frame: null };
+  if (isMeasured && outcome.standing === 'open') return { status: 'open', words: 'no failure so far', frame: null };
   if (isMeasured)
     return {
-      standing: outcome.standing,
+      status: outcome.standing,
       words: `works${declared(setup, outcome.standing, isScript)}`,
       frame: null,
     };
   const open = now.filter((one) => one.standing === 'open');
   if (open.length > 0)
     return {
-      standing: 'open',
+      status: 'open',
       words: `${open.map(titleOf).slice(0, NAMED_MAX).join(', ')}: not yet`,
       frame: null,
     };
   const unchecked = now.filter((one) => one.standing === 'unchecked').map(titleOf);
-  if (unchecked.length === now.length) return { standing: 'open', words: 'nothing to check', frame: null };
+  if (unchecked.length === now.length) return { status: 'open', words: 'nothing to check', frame: null };
   return {
-    standing: 'holds',
+    status: 'holds',
     words: `nothing broken so far${unchecked.length === 0 ? '' : `; not checked: ${list(unchecked)}`}`,
     frame: null,
   };
@@ -102,12 +102,12 @@ export function verdictOf({
 /**
  * A suffix that compares the result with the script's declared verdict.
  * @param {Pick<Setup, 'parsed' | 'verdict'>} setup
- * @param {'open' | 'holds' | 'broken'} standing
+ * @param {'open' | 'holds' | 'broken'} status
  * @param {boolean} isScript
  */
-function declared({ parsed, verdict }, standing, isScript) {
-  if (!verdict || standing === 'open') return '';
-  if (verdict.declared === standing) return parsed.finding ? '' : ', as intended';
+function declared({ parsed, verdict }, status, isScript) {
+  if (!verdict || status === 'open') return '';
+  if (verdict.declared === status) return parsed.finding ? '' : ', as intended';
   if (isScript)
     return verdict.declared === 'holds'
       ? ' – the script promised it would work'

@@ -19,7 +19,7 @@ const NEAR = 3;
 /**
  * The user's progress. `actions` is the action count, `spoiled` the reason the attempt is invalid (or empty), and
  * `isDone` whether the goal is reached.
- * @typedef {{actions: number, spoiled: string, isDone: boolean}} Standing
+ * @typedef {{actions: number, spoiled: string, isDone: boolean}} Progress
  */
 
 /**
@@ -88,7 +88,7 @@ export function starsFor({ par }, actions) {
  * Tracks an attempt at a mission.
  * @param {Pick<Lab, 'frame' | 'marks' | 'status' | 'parseScript' | 'parseAction'>} lab
  * @param {Mission} mission
- * @returns {() => Standing} returns the progress at the current frame
+ * @returns {() => Progress} returns the progress at the current frame
  */
 export function followMission(lab, mission) {
   const property = propertyOfGoal(mission.goal);

@@ -156,7 +156,7 @@ export class Watch {
   /**
    * Takes the script's actions that are due, and follows the cluster while another frame is shown.
    * @param {boolean} isShowingPresent - playback then follows it
-   * @returns {Promise<string[]>} what the user has to be told
+   * @returns {Promise<string[]>} the notices for the user
    */
   async tick(isShowingPresent) {
     const notices = [];

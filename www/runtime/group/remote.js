@@ -65,7 +65,7 @@ export class Remote {
 
   /** Dials at the next pulse, unless a channel is delivering. */
   search() {
-    if (this.#ends.length > 0 && this.#owner.pulse.nowMs - this.heardMs < this.#patienceMs()) return;
+    if (this.#ends.length > 0 && this.#owner.pulse.nowMs - this.heardMs < this.#redialAfterMs()) return;
     this.#dueMs = 0;
     this.#dialCount = 0;
   }
@@ -80,7 +80,7 @@ export class Remote {
     this.#ends.at(-1)?.notify(notice);
   }
 
-  #patienceMs() {
+  #redialAfterMs() {
     const { links } = this.#owner;
     return Math.max(links.timeoutMs() / 2, links.freshMs());
   }
@@ -105,7 +105,7 @@ export class Remote {
       onClose: () => this.#handleClose(end),
     });
     this.#opening.set(end, pulse.nowMs + CONNECT_MS);
-    if (!this.mayBeUsed()) this.#dueMs = pulse.nowMs + this.#patienceMs();
+    if (!this.mayBeUsed()) this.#dueMs = pulse.nowMs + this.#redialAfterMs();
     return end;
   }
 
@@ -141,7 +141,7 @@ export class Remote {
   /** @param {string} packet */
   #handlePacket(packet) {
     this.heardMs = this.#owner.pulse.nowMs;
-    this.#dueMs = this.heardMs + this.#patienceMs();
+    this.#dueMs = this.heardMs + this.#redialAfterMs();
     this.#dialCount = 0;
     this.isCalling = false;
     this.#owner.onPacket(packet);
@@ -162,7 +162,7 @@ export class Remote {
     const { pulse, dial, hasServer } = this.#owner;
     if (!hasServer()) return;
     this.#dialCount += 1;
-    this.#dueMs = pulse.nowMs + Math.min(REDIAL_MS_MAX, 2 * this.#patienceMs() * 2 ** this.#dialCount);
+    this.#dueMs = pulse.nowMs + Math.min(REDIAL_MS_MAX, 2 * this.#redialAfterMs() * 2 ** this.#dialCount);
     const channel = dial(this.#name);
     this.#dialled = channel && this.adopt(channel, true);
   }

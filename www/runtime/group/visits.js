@@ -75,11 +75,11 @@ export class Visits {
     );
   }
 
-  /** @param {number} patienceMs - for how long it tries again after an error */
-  async #join(patienceMs) {
+  /** @param {number} retryForMs - for how long it tries again after an error */
+  async #join(retryForMs) {
     const { pulse } = this.#context;
     const { signal } = this.#events;
-    const endMs = pulse.nowMs + patienceMs;
+    const endMs = pulse.nowMs + retryForMs;
     let dueMs = 0;
     for (;;) {
       await this.#peer?.stop();

@@ -12,7 +12,7 @@ import { placePins } from '../parts/pins.js';
 /** @typedef {Moment & Pick<Mark, 'kind' | 'words'> & {label?: string, number?: number}} Pin */
 /**
  * `fork`: where the branch diverges from the shown one.
- * @typedef {{id: number, name: string, isRoot: boolean, standing: 'open' | 'holds' | 'broken', fork: Moment,
+ * @typedef {{id: number, name: string, isRoot: boolean, status: 'open' | 'holds' | 'broken', fork: Moment,
  *   end: Moment}} Lane
  */
 
@@ -197,14 +197,14 @@ function drawLanes(host, data, send) {
 function drawLane(lane, branch, data, send) {
   const [name, actions, track] = /** @type {HTMLElement[]} */ ([...lane.children]);
   if (!name || !track || !actions) return;
-  const { id, standing } = branch;
+  const { id, status } = branch;
   const isCurrent = id === data.branch;
   lane.classList.toggle('is-shown', isCurrent);
-  once(name, `${branch.name}${standing}`, () => {
+  once(name, `${branch.name}${status}`, () => {
     name.replaceChildren(
-      icon(standing === 'broken' ? 'cross' : standing === 'holds' ? 'tick' : 'branch'),
+      icon(status === 'broken' ? 'cross' : status === 'holds' ? 'tick' : 'branch'),
       h('span', { text: branch.name }),
-      h('span', { class: 'visually-hidden', text: { open: '', holds: ', passes', broken: ', fails' }[standing] }),
+      h('span', { class: 'visually-hidden', text: { open: '', holds: ', passes', broken: ', fails' }[status] }),
     );
     name.title = `Show the branch “${branch.name}”`;
   });
@@ -212,7 +212,7 @@ function drawLane(lane, branch, data, send) {
   onPress(name, send, { do: 'seek', branch: id, frame: branch.end.frame });
   const from = data.place(branch.fork);
   const to = Math.max(from, data.place(branch.end));
-  once(track, `${from}.${to}.${standing}`, () => track.replaceChildren(stretch(`standing-${standing}`, from, to)));
+  once(track, `${from}.${to}.${status}`, () => track.replaceChildren(stretch(`status-${status}`, from, to)));
   once(actions, `${data.isInteractive}${data.branch}${branch.name}`, () => {
     actions.replaceChildren(...(data.isInteractive ? actionsOf(branch, data.branch, send) : []));
   });

@@ -27,7 +27,7 @@ import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
 /**
  * @typedef {object} OverTimeData
  * @property {readonly {frame: number, key: string}[]} tables - a card is built once for each key
- * @property {number} told - so many of the first tables tell a failure, and are kept in view together
+ * @property {number} mainCount - the number of first tables that explain a failure, which are kept in view together
  * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
  * @property {boolean} isSelected - false while the run is paused between two tables, or is at its live card
  * @property {boolean} isWaiting - tables will come without the reader's help
@@ -70,7 +70,7 @@ const SCROLLBAR_PX = 20;
 /** Between two cards, as in over-time.css. */
 const SPACE_PX = 14;
 /** The least width of a card, in em: usually, and where that keeps a failure's tables or a whole story in view. */
-const CARD_EM = { usual: 20.5, told: 19.5, story: 13 };
+const CARD_EM = { usual: 20.5, main: 19.5, story: 13 };
 /** A story of so few tables has narrow cards if all of them then fit. */
 const SHORT_STORY = 3;
 /** As many tables as a script can write. */
@@ -272,10 +272,10 @@ function draw(strip) {
 function sizeCards(strip, em) {
   const { host, scroller, inset, data } = strip;
   const room = scroller.clientWidth - 2 * inset + SPACE_PX;
-  const least = em * (data.leastEm?.card ?? (data.told > 0 ? CARD_EM.told : CARD_EM.usual)) + SPACE_PX;
+  const least = em * (data.leastEm?.card ?? (data.mainCount > 0 ? CARD_EM.main : CARD_EM.usual)) + SPACE_PX;
   const live = em * (data.leastEm?.live ?? CARD_EM.usual) + SPACE_PX;
   const fitting = Math.max(1, Math.floor(room / least));
-  let across = data.told > 1 ? Math.min(data.told, fitting) : fitting;
+  let across = data.mainCount > 1 ? Math.min(data.mainCount, fitting) : fitting;
   const { length } = data.tables;
   if (data.isWritten && length <= SHORT_STORY && length * (em * CARD_EM.story + SPACE_PX) <= room)
     across = Math.max(across, length);
@@ -306,8 +306,8 @@ function reveal(strip) {
   const inView = inViewOf(strip);
   if (strip.revealed !== '' && data.current >= inView.first && data.current <= inView.last) return;
   const capacity = capacityOf(strip);
-  if (data.current < data.told) {
-    scroller.scrollLeft = Math.max(0, Math.min(data.current, data.told - capacity)) * pitch;
+  if (data.current < data.mainCount) {
+    scroller.scrollLeft = Math.max(0, Math.min(data.current, data.mainCount - capacity)) * pitch;
     return;
   }
   const [before, after] = [capacity > 1 ? 1 : 0, capacity > 2 ? 1 : 0];

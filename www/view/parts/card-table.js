@@ -57,15 +57,15 @@ const wrappedWidth = (text) => Math.max(...text.split(/(?<=-)| /).map(textWidth)
 const widthOfName = (name) => (textWidth(name) <= SHORT_NAME ? textWidth(name) : wrappedWidth(name));
 
 /** @type {typeof import('./column-plan.js').planColumns} */
-export function planCard(setup, survey, wishes, rows, hostWidth) {
+export function planCard(setup, survey, preferences, rows, hostWidth) {
   const names = [...survey.names, ...(setup.parts ?? []).map(({ id }) => id)];
   const nameWidth = PADDING.name + survey.scale * Math.min(NAME_MAX, Math.max(0, ...names.map(widthOfName)));
   let free = hostWidth - nameWidth - PADDING.table;
   /** @type {ReturnType<typeof sizeOf>[]} */
   const chosen = [];
-  for (const [index, rank] of [...(wishes.ranks ?? [])].sort((one, other) => one[1] - other[1])) {
+  for (const [index, rank] of [...(preferences.ranks ?? [])].sort((one, other) => one[1] - other[1])) {
     const slot = sizeOf(setup, survey, index, rows);
-    if (wishes.choice?.get(index) === false || (rank > 0 && chosen.length > 0 && slot.width > free)) continue;
+    if (preferences.choice?.get(index) === false || (rank > 0 && chosen.length > 0 && slot.width > free)) continue;
     free -= slot.width;
     chosen.push(slot);
   }
@@ -84,7 +84,7 @@ export function planCard(setup, survey, wishes, rows, hostWidth) {
     // With room for a name, a cell need not show its label.
     share(Math.min(free, nameWidth), ({ kind }) => Number(kind === 'node' && nameWidth > SHORT + PADDING.name));
   }
-  return { nameWidth, slots: inOrder(setup, wishes, chosen) };
+  return { nameWidth, slots: inOrder(setup, preferences, chosen) };
 }
 
 /**

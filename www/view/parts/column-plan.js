@@ -34,7 +34,7 @@
  */
 
 /**
- * @typedef {object} Wishes
+ * @typedef {object} Preferences
  * @property {number[]} columns - the non-empty columns, or those that the author named
  * @property {boolean} [isNamed] - the author named the columns, in this order
  * @property {Map<number, boolean>} [choice] - the columns that the user turned on or off
@@ -164,19 +164,19 @@ function measure({ widths }, kind, index, cell) {
 /**
  * @param {Setup} setup
  * @param {Survey} survey
- * @param {Wishes} wishes
+ * @param {Preferences} preferences
  * @param {Row[]} rows - a compact table prefers the columns that change or fail in these
  * @param {number} hostWidth - the width of the table's host
  * @returns {{nameWidth: number, slots: Slot[]}}
  */
-export function planColumns(setup, survey, wishes, rows, hostWidth) {
-  const { isCompact = false, isNarrow = false } = wishes;
+export function planColumns(setup, survey, preferences, rows, hostWidth) {
+  const { isCompact = false, isNarrow = false } = preferences;
   const isTight = isCompact || isNarrow;
   const names = [...survey.names, ...(setup.parts ?? []).map(({ id }) => id)];
   const longestName = Math.min(TEXT_MAX / 2, Math.max(0, ...names.map(textWidth)));
   const widthFor = (/** @type {number} */ text) => text * survey.scale + (isTight ? 1.15 : 1.6);
-  let nameWidth = widthFor(Math.max(isCompact ? 0 : STATUS_WIDTH, wishes.corner ? CORNER_WIDTH : 0, longestName));
-  const { ranks, late } = rankColumns(setup, survey, wishes, rows);
+  let nameWidth = widthFor(Math.max(isCompact ? 0 : STATUS_WIDTH, preferences.corner ? CORNER_WIDTH : 0, longestName));
+  const { ranks, late } = rankColumns(setup, survey, preferences, rows);
   const sized = (/** @type {number} */ index) => sizeOf(setup, survey, index, isTight);
   let free = hostWidth - nameWidth - 0.4;
 
@@ -213,7 +213,7 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
     slot.width += more;
     free -= more;
   };
-  const mayGrow = !sequence && !isTight && !wishes.isNamed && setup.appearance.columns.length > 0;
+  const mayGrow = !sequence && !isTight && !preferences.isNamed && setup.appearance.columns.length > 0;
   for (const kind of isCompact ? [] : ROOMY_FIRST) {
     if (kind !== 'tally' && survey.script.hasRequests) widen(sequence, SEQUENCE.preferred);
     const group = chosen.filter((slot) => slot.kind === kind);
@@ -224,7 +224,7 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
   }
   if (!isCompact) widen(sequence, SEQUENCE.most);
 
-  const slots = inOrder(setup, wishes, chosen);
+  const slots = inOrder(setup, preferences, chosen);
   for (const slot of late.map(sized)) {
     if (slot.width > free) continue;
     free -= slot.width;
@@ -237,7 +237,7 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
     const wanted = Math.ceil(lineOf(slot) / TEXT_STEP) * TEXT_STEP;
     widen(slot, Math.min(wanted, slot.width + free / (wrapping.length - done)));
   }
-  const share = Math.min(wishes.spread ?? (isCompact ? 3 : 0), free / slots.length);
+  const share = Math.min(preferences.spread ?? (isCompact ? 3 : 0), free / slots.length);
   for (const slot of slots) widen(slot, slot.width + share);
   return { nameWidth, slots };
 }
@@ -257,21 +257,21 @@ export function indicesIn({ widths, scale }, { index, width }) {
  * The `late` columns are appended where they fit.
  * @param {Setup} setup
  * @param {Survey} survey
- * @param {Wishes} wishes
+ * @param {Preferences} preferences
  * @param {Row[]} rows
  */
-function rankColumns({ columns, appearance, endMs, core }, survey, wishes, rows) {
+function rankColumns({ columns, appearance, endMs, core }, survey, preferences, rows) {
   const { expected, hasRequests, isScripted } = survey.script;
-  const { isCompact, isNarrow, isNamed, choice = new Map() } = wishes;
-  if (wishes.ranks)
-    return { ranks: new Map([...wishes.ranks].filter(([index]) => choice.get(index) !== false)), late: [] };
+  const { isCompact, isNarrow, isNamed, choice = new Map() } = preferences;
+  if (preferences.ranks)
+    return { ranks: new Map([...preferences.ranks].filter(([index]) => choice.get(index) !== false)), late: [] };
   const isDeclared = appearance.columns.length > 0;
   // A script without requests is about elections or membership, so what it asserts matters more than the log.
   const isAboutLog = hasRequests && columns.some(({ kind }) => kind === 'sequence');
   /** @type {Map<number, number>} */
   const ranks = new Map();
   for (const [index, { id, kind, rank, place, isDetail }] of columns.entries()) {
-    const isListed = wishes.columns.includes(index);
+    const isListed = preferences.columns.includes(index);
     let own = kind === 'sequence' && !hasRequests ? 6.5 : rank || Infinity;
     // Tallies belong together, so no other column is ranked between them.
     if (kind === 'tally') own = columns.find((one) => one.kind === kind)?.rank || Infinity;
@@ -299,8 +299,8 @@ function rankColumns({ columns, appearance, endMs, core }, survey, wishes, rows)
     } else {
       if (survey.failed.has(index) && !isNamed) own = Math.min(own, 1.5);
       // These come before the other columns, and keep their order of importance.
-      if (!isNamed && wishes.preferred?.includes(id)) own = Math.min(own, 1.8 + Math.min(own, 10) / 100);
-      const importance = isNamed || !survey.used.has(index) ? -1 : (wishes.explained?.indexOf(id) ?? -1);
+      if (!isNamed && preferences.preferred?.includes(id)) own = Math.min(own, 1.8 + Math.min(own, 10) / 100);
+      const importance = isNamed || !survey.used.has(index) ? -1 : (preferences.explained?.indexOf(id) ?? -1);
       if (importance >= 0) own = Math.min(own, 1.6 + importance / 100);
       if (isListed && (!isDeclared || (isNamed && !isNarrow))) own = 0;
       // Computed columns have a negative `place`, and are pinned.
@@ -314,7 +314,8 @@ function rankColumns({ columns, appearance, endMs, core }, survey, wishes, rows)
   if (hasTimer && isDeclared && appearance.timeoutRank <= 4)
     ranks.set(TIMER, isNamed && !isNarrow ? 9 : appearance.timeoutRank);
   const isLate = (/** @type {number} */ index) =>
-    !ranks.has(index) && (index === TIMER ? hasTimer : wishes.columns.includes(index) && choice.get(index) !== false);
+    !ranks.has(index) &&
+    (index === TIMER ? hasTimer : preferences.columns.includes(index) && choice.get(index) !== false);
   return { ranks, late: [...survey.used].filter(isLate) };
 }
 
@@ -327,7 +328,7 @@ function isCrowded(columns) {
  * Orders the columns from left to right. The timer follows the role and the term.
  * @template {Pick<Slot, 'index'> & Partial<Slot>} S
  * @param {Setup} setup
- * @param {Wishes} wishes
+ * @param {Preferences} preferences
  * @param {S[]} slots
  */
 export function inOrder({ columns }, { columns: named, isNamed }, slots) {

@@ -32,7 +32,7 @@ export function neededNodes(tables, named = []) {
  * Chooses the rows that neighbouring tables share, so that they line up.
  * @param {Table[]} tables - the most important first
  * @param {number} most - how many rows there is room for
- * @param {{named?: readonly string[] | undefined, before?: readonly string[]}} [wishes] - `named` are those of an
+ * @param {{named?: readonly string[] | undefined, before?: readonly string[]}} [preferences] - `named` are those of an
  *   explanation; the nodes in `before` stay unless their place is needed
  * @returns {string[]} node names, in the order of the nodes
  */

@@ -46,7 +46,7 @@ import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from '../parts/se
  * @property {boolean} [isPlaying]
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so timers are not updated and no row is removed
  * @property {number} [aheadMs] - how far the clock is past the frame
- * @typedef {TableData & import('../parts/column-plan.js').Wishes} StateData
+ * @typedef {TableData & import('../parts/column-plan.js').Preferences} StateData
  */
 
 /**

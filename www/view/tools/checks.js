@@ -16,7 +16,7 @@ const ASSERTION = { open: 'pending', holds: 'passed', broken: 'failed', unchecke
 /**
  * @typedef {object} ChecksData
  * @property {{id: string, title: string, help: string}[]} properties
- * @property {Standing[]} standings - theirs, at the shown frame
+ * @property {Standing[]} statuses - theirs, at the shown frame
  * @property {import('../../engine/messages.js').Outcome['expectations']} expectations
  * @property {() => readonly string[]} requirements - each expectation as a sentence
  * @property {boolean} isAlone - the drawer has nothing else, so it starts unfolded
@@ -49,9 +49,9 @@ export function renderChecks(host, data, send) {
 }
 
 /** The violated ones come first. @param {ChecksData} data @returns {Check[]} */
-function invariantsOf({ properties, standings }) {
+function invariantsOf({ properties, statuses }) {
   const checks = properties.map(({ id, title, help }) => {
-    const { standing = 'open', words = '', frame = null } = standings.find((one) => one.id === id) ?? {};
+    const { standing = 'open', words = '', frame = null } = statuses.find((one) => one.id === id) ?? {};
     // Only a violation is explained in the list, so that its height is stable while the run plays.
     const isViolated = standing === 'broken';
     return { title, help: isViolated ? help : `${help} ${words}`, standing, words: isViolated ? words : '', frame };
@@ -100,7 +100,7 @@ function drawChecks(list, checks, statuses, send) {
           {},
           h('span', { class: 'check-title', text: title }),
           h('span', {
-            class: standing === 'holds' ? 'standing visually-hidden' : 'standing',
+            class: standing === 'holds' ? 'check-status visually-hidden' : 'check-status',
             text: ` (${statuses[standing]})`,
           }),
           words === '' ? ' ' : h('span', { class: 'words', text: ` ${words} ` }),

@@ -9,7 +9,7 @@ import { button, h, keep, onPress, setText, show } from '../dom.js';
 
 /**
  * @typedef {object} FaultsData
- * @property {(StandingFault & {undoVerb: string})[]} standing
+ * @property {(StandingFault & {undoVerb: string})[]} active
  * @property {string[]} names - the nodes that have not left
  * @property {string[]} up - the running nodes
  * @property {string[]} down - the nodes that have crashed or left
@@ -206,15 +206,15 @@ export function renderFaults(host, data, send) {
   if (!host.firstChild)
     host.replaceChildren(
       h('p', { class: 'help', text: 'No active faults.' }),
-      h('ul', { class: 'standing-faults' }),
+      h('ul', { class: 'active-faults' }),
       h('div', { class: 'fault-forms' }),
     );
   const [none, list, forms] = /** @type {HTMLElement[]} */ ([...host.children]);
   if (!none || !list || !forms) return;
-  show(none, data.standing.length === 0);
+  show(none, data.active.length === 0);
   keep(
     list,
-    data.standing,
+    data.active,
     (fault) => fault.words,
     () => h('li', {}, h('code', {}), ' ', button(send, '', { class: 'tiny' })),
     (item, fault) => {

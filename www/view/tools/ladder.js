@@ -9,8 +9,8 @@ import { button, h, icon, keep, onPress, setAttribute, setText, show } from '../
 /** @typedef {import('../dom.js').PageCommand} PageCommand */
 
 /**
- * `standing` is the run's result with this rule set, if it has been played.
- * @typedef {{id: string, title: string, standing: 'open' | 'holds' | 'broken', command: PageCommand}} Card
+ * `status` is the run's result with this rule set, if it has been played.
+ * @typedef {{id: string, title: string, status: 'open' | 'holds' | 'broken', command: PageCommand}} Card
  */
 
 /**
@@ -37,14 +37,14 @@ export function renderLadder(host, { cards, shown, next: after }, send) {
   keep(
     list,
     cards,
-    ({ id, standing }) => `${id}.${standing}`,
-    ({ id, standing, command }) => {
-      const sign = standing === 'holds' ? icon('tick') : standing === 'broken' ? icon('cross') : null;
+    ({ id, status }) => `${id}.${status}`,
+    ({ id, status, command }) => {
+      const sign = status === 'holds' ? icon('tick') : status === 'broken' ? icon('cross') : null;
       const said =
-        standing === 'open'
+        status === 'open'
           ? null
-          : h('span', { class: 'visually-hidden', text: standing === 'holds' ? ', passes' : ', fails' });
-      return button(send, command, { class: `tiny rung standing-${standing}` }, sign, id, said);
+          : h('span', { class: 'visually-hidden', text: status === 'holds' ? ', passes' : ', fails' });
+      return button(send, command, { class: `tiny rung status-${status}` }, sign, id, said);
     },
     (element, { id, title, command }) => {
       setAttribute(element, 'aria-pressed', String(id === shown));

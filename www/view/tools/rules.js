@@ -11,7 +11,7 @@ import { button, h, keep, onPress, setAttribute, setText, show } from '../dom.js
 /**
  * @typedef {object} RulesData
  * @property {RuleCard[]} rules
- * @property {boolean[]} standing
+ * @property {boolean[]} enabled
  * @property {string} words - the enabled rules, in a sentence
  * @property {boolean[]} baseline - the scenario's rule set
  * @property {string[]} fixedBy - rules that fix the scenario when enabled
@@ -93,8 +93,8 @@ function build(host) {
  * @param {Send} send
  * @returns {number} how many there are
  */
-function drawUnusual(host, { rules, standing, baseline }, send) {
-  const found = rules.filter((_, index) => standing[index] !== baseline[index]);
+function drawUnusual(host, { rules, enabled, baseline }, send) {
+  const found = rules.filter((_, index) => enabled[index] !== baseline[index]);
   show(host, found.length > 0);
   if (host.dataset['count'] !== String(found.length)) {
     host.dataset['count'] = String(found.length);
@@ -151,8 +151,8 @@ function filterRules(host) {
  * @param {RuleCard} rule
  * @param {RulesData} data
  */
-function drawRule(item, rule, { rules, standing, baseline, fixedBy, fixedWithout }) {
-  const isOn = standing[rules.indexOf(rule)] ?? rule.default;
+function drawRule(item, rule, { rules, enabled, baseline, fixedBy, fixedWithout }) {
+  const isOn = enabled[rules.indexOf(rule)] ?? rule.default;
   const box = /** @type {HTMLInputElement} */ (item.querySelector('input'));
   if (box.checked !== isOn) box.checked = isOn;
   const isMissing = !isOn && baseline[rules.indexOf(rule)] === true;

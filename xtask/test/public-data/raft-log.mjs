@@ -8,7 +8,7 @@ import { RAFT_LOG } from './catalog.mjs';
 /** @typedef {import('../public-data.mjs').Context} Context */
 
 /** The log up to here has five nodes, the election and the first commit. */
-const OPENING_LINES = 140;
+const HEAD_LINES = 140;
 /** The line at which node 2 becomes leader. */
 const ELECTED = 102;
 
@@ -41,13 +41,13 @@ const ALTERATIONS = [
 export function raftLogChecks({ cli, read, withCore }) {
   const whole = read(RAFT_LOG);
   const lines = whole.trimEnd().split('\n');
-  const opening = lines.slice(0, OPENING_LINES);
+  const head = lines.slice(0, HEAD_LINES);
   const altered = ALTERATIONS.map(({ line, from, to, violations }) => ({
     name: `${RAFT_LOG} with ${to} for ${from}`,
     run() {
-      const at = opening.findIndex((text) => line.test(text) && text.includes(from));
+      const at = head.findIndex((text) => line.test(text) && text.includes(from));
       assert.ok(at >= 0, 'there is no such line');
-      const { status, output } = cli('trace', opening.with(at, String(opening[at]).replace(from, to)).join('\n'));
+      const { status, output } = cli('trace', head.with(at, String(head[at]).replace(from, to)).join('\n'));
       const reported = output.match(/(?<=^✗ ).*/gm) ?? [];
       assert.equal(reported.length, violations.length, `reported: ${reported.join(' | ')}`);
       for (const [index, pattern] of violations.entries()) assert.match(reported[index] ?? '', pattern);
@@ -60,8 +60,8 @@ export function raftLogChecks({ cli, read, withCore }) {
       name: `${RAFT_LOG}: one state per line`,
       run: () => withCore(whole, (core) => assert.equal(core.status().frames, lines.length)),
     },
-    { name: `${RAFT_LOG}: nodes and messages`, run: () => withCore(opening.join('\n'), checkMessages) },
-    { name: `${RAFT_LOG}: search`, run: () => withCore(opening.join('\n'), checkSearch) },
+    { name: `${RAFT_LOG}: nodes and messages`, run: () => withCore(head.join('\n'), checkMessages) },
+    { name: `${RAFT_LOG}: search`, run: () => withCore(head.join('\n'), checkSearch) },
     ...altered,
   ];
 }
@@ -80,7 +80,7 @@ function checkTables({ status, output }) {
 
 /** @param {any} core */
 function checkMessages(core) {
-  core.seek(OPENING_LINES);
+  core.seek(HEAD_LINES);
   const names = core.frame().rows.map((/** @type {{name: string}} */ row) => row.name);
   assert.deepEqual(names.sort(), ['1', '2', '3', '4', '5']);
   assert.deepEqual(core.setup().kinds.slice(0, 3), ['MsgVote', 'MsgVoteResp', 'MsgAppResp']);

@@ -19,7 +19,7 @@ const COLUMNS_MAX = 3;
  * @param {string} html - of the page
  * @param {string} folder - contains the first protocol's core and its glue
  */
-export async function withOpening(html, folder) {
+export async function withPrerenderedHome(html, folder) {
   const homes = allHomes();
   const [home] = homes;
   if (!home) throw new Stop('No protocol has a home.json.');
@@ -41,7 +41,7 @@ export async function withOpening(html, folder) {
   };
   return html
     .replace(/id="home-(\w+)"[^>]*>/g, (start, name) => start + (parts[name] ?? []).join(''))
-    .replace(/<!-- opening -->[\s\S]*<!-- \/opening -->/, () => tableOf(setup, core.frame()));
+    .replace(/<!-- prerendered -->[\s\S]*<!-- \/prerendered -->/, () => tableOf(setup, core.frame()));
 }
 
 /**
@@ -56,7 +56,7 @@ function tableOf(setup, frame) {
     return `<tr><th scope="row">${escaped(name)}</th>${values.join('')}</tr>`;
   });
   return [
-    `<div class="opening"><h2>${escaped(setup.title)}</h2><div class="opening-card"><table>`,
+    `<div class="prerendered"><h2>${escaped(setup.title)}</h2><div class="prerendered-card"><table>`,
     '<caption>At the start</caption>',
     `<thead><tr>${heads.map((head) => `<th scope="col">${escaped(head)}</th>`).join('')}</tr></thead>`,
     `<tbody>${rows.join('')}</tbody>`,
