@@ -10,7 +10,7 @@
 //   edition   2                         # raise it when the chapters change so much that stored progress is wrong
 //
 //   chapter   raft/r-vote-once
-//   at        failure                   # or 4.2s, end, frame 12, when CONDITION
+//   at        first-failure             # or 4.2s, end, frame 12, when CONDITION
 //   since     7                         # optional: the frame that the table is compared with
 //   rules     ladder A8                 # optional: replaces the scenario's rules
 //   part      d                         # optional: a letter in place of the progress bar

@@ -36,7 +36,7 @@ impl Moment {
     pub fn parse(text: &str) -> Option<Self> {
         match (text, text.split_once(' ')) {
             ("opening", _) => Some(Self::Opening),
-            ("first-failure" | "failure", _) => Some(Self::FirstFailure),
+            ("first-failure", _) => Some(Self::FirstFailure),
             ("end", _) => Some(Self::End),
             (_, Some(("frame", number))) => number.parse().ok().map(Self::Frame),
             (_, Some(("when", query))) if !query.trim().is_empty() => Some(Self::When(query.to_owned())),
@@ -69,7 +69,6 @@ mod tests {
         for (text, moment) in [
             ("opening", Moment::Opening),
             ("first-failure", Moment::FirstFailure),
-            ("failure", Moment::FirstFailure),
             ("end", Moment::End),
             ("frame 37", Moment::Frame(37)),
             ("37ms", Moment::Time(37)),
