@@ -77,7 +77,7 @@ test('a counterexample is shown with titles in place of ids', () => {
   const shown = (title) =>
     plainTitle({
       title,
-      parsed: parseScript(`title ${title}`),
+      parsed: parseScript(`# origin: search property=one_host\ntitle ${title}`),
       rules,
       properties: [{ id: 'one_host', title: 'One host' }],
     });

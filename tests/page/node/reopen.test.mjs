@@ -162,7 +162,7 @@ test('a saved run that differs opens with all branches, and names the one that d
 });
 
 const built = (name) => JSON.parse(readFileSync(new URL(`../../../pkg/${name}.json`, import.meta.url), 'utf8'));
-const counterexamples = Object.values(built('harms').raft).filter(({ script }) => script);
+const counterexamples = Object.values(built('rule-results').raft).filter(({ script }) => script);
 const offIn = (lab) => rulesOff(lab.setup, lab.frame().rules).map(({ id }) => id);
 
 test('a link has the same rules off as its run, also one that lists every rule as version 0.1.0 did', async () => {
@@ -184,7 +184,7 @@ test('a link has the same rules off as its run, also one that lists every rule a
 test('a counterexample has the checker’s number of steps in its run, its comparison and its links', async () => {
   const stepsIn = (lab) => lab.status().frames - lab.startFrame();
   for (const rule of ['vote_once', 'own_term_commit', 'entry_term', 'incremental']) {
-    const { script, lines } = built('harms').raft[rule];
+    const { script, lines } = built('rule-results').raft[rule];
     const lab = withJournal(await openLab(script));
     const inLink = async () => stepsIn((await open({ fragment: await captureLink(lab, VIEW) })).lab);
     await lab.finish();
@@ -198,7 +198,7 @@ test('a counterexample has the checker’s number of steps in its run, its compa
 });
 
 test('the link of a counterexample without comments, as version 0.1.0 made it, does not count the nodes’ starts', async () => {
-  const { script, lines } = built('harms').raft.vote_once;
+  const { script, lines } = built('rule-results').raft.vote_once;
   const lab = withJournal(await openLab(script));
   await lab.finish();
   const { lab: linked } = await reopened(lab, () => ({ script: lab.script() }));
