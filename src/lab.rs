@@ -48,9 +48,6 @@ pub mod checker {
     use crate::Registry;
     use crate::view::SearchStart;
 
-    #[doc(hidden)]
-    pub use self::{Alternatives as Roads, Search as Hunt, search_knowledge as knowers};
-
     /// [`search_knowledge_with`] the built-in protocols.
     pub fn search_knowledge(query: &Query) -> Result<Box<dyn KnowledgeSearch>, Diagnostic> {
         search_knowledge_with(registry(), query)

@@ -33,8 +33,6 @@ pub mod protocol;
 pub mod scenario;
 
 pub use consensus_lab_api::registry::{Registration, Registry};
-#[doc(hidden)]
-pub use consensus_lab_api::rule_book;
 pub use consensus_lab_api::{collections, erased, info, model, node, rule_set, view};
 pub use consensus_lab_check as check;
 #[cfg(feature = "program")]

@@ -76,9 +76,6 @@ pub fn redundant_lines(script: &str, seed: u64) -> Result<Vec<Diagnostic>, Diagn
     redundant_lines_with(registry(), script, seed)
 }
 
-#[doc(hidden)]
-pub use redundant_lines as sift;
-
 /// [`settings_with`] the built-in protocols.
 pub fn settings_of(script: &str) -> Result<String, Diagnostic> {
     settings_with(registry(), script)

@@ -32,6 +32,3 @@ pub mod walker;
 /// For [`rule_set!`], whose callers need not depend on serde.
 #[doc(hidden)]
 pub use serde;
-
-#[doc(hidden)]
-pub use rule_set as rule_book;

@@ -28,6 +28,15 @@ pub(crate) mod sealed {
 /// The only node that has changed since the properties were last checked, and the findings of that check.
 pub type Since<'a, P> = Option<(NodeId, &'a [Finding<P>])>;
 
+/// Identifies a rule among those of all protocols.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RuleName {
+    /// The key of the protocol that defines the rule. Only a registered protocol has one.
+    pub protocol: Option<&'static str>,
+    /// The rule's id.
+    pub id: &'static str,
+}
+
 /// The behaviour of a protocol. Items without a comment are those of [`Protocol`].
 #[expect(missing_docs, reason = "`Protocol` documents them")]
 pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
@@ -65,8 +74,8 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
 
     /// The number of rules.
     fn rule_count(rules: &Self::Rules) -> usize;
-    /// See [`RuleSet::is_added`].
-    fn is_added_rule(rules: &Self::Rules, index: usize) -> bool;
+    /// The name of the rule with this index.
+    fn rule_name(rules: &Self::Rules, index: usize) -> RuleName;
     #[doc(hidden)]
     fn observes_durable(_rules: &Self::Rules) -> bool {
         false
@@ -182,8 +191,8 @@ impl<P: Protocol> Model for P {
     fn rule_count(_: &P::Rules) -> usize {
         P::Rules::cards().len()
     }
-    fn is_added_rule(rules: &P::Rules, index: usize) -> bool {
-        rules.is_added_here(index)
+    fn rule_name(_: &P::Rules, index: usize) -> RuleName {
+        RuleName { protocol: None, id: P::Rules::cards()[index].id }
     }
     fn reads_clock(rules: &P::Rules) -> bool {
         P::reads_clock(rules)

@@ -73,6 +73,3 @@ impl ProtocolSummary {
         format!("protocol   {protocol}\n{over}{}", self.welcome)
     }
 }
-
-#[doc(hidden)]
-pub use ProtocolSummary as ProtocolCard;

@@ -16,8 +16,6 @@
 use consensus_lab_api::{info, model, node, system_model};
 use consensus_lab_sim::{timeline, world};
 
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod corpus;
 mod deepening;
 mod event_search;
@@ -67,10 +65,6 @@ pub use scope::{Budget, STEPS_MAX, Scope};
 pub use shrink::shrink;
 pub use space::enabled_actions;
 pub use tuning::{Reduction, Tuning, slice_size};
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 /// The progress of an exhaustive search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -12,9 +12,6 @@ use crate::world::{Action, Chaos, Faults, Status, World, next_repair};
 /// The most replays for shrinking a run.
 const TRIES_MAX: usize = 300;
 
-#[doc(hidden)]
-pub use Clients as Crowd;
-
 /// The clients of a run: they send requests and check the answers.
 pub trait Clients<P: Protocol> {
     /// The virtual time of the next request, in milliseconds.

@@ -36,8 +36,6 @@ pub use checker::{Checker, Limits, Pending, Transition};
 pub use error::{FormError, HISTORY_BYTES_MAX};
 pub use jepsen::{EntryKind, has_operations};
 pub use model::{CasRegister, Invocation, Model, Response, TextInvocation, TextResponse, TextStore};
-#[doc(hidden)]
-pub use model::{TextInvocation as TextAsked, TextResponse as TextAnswered};
 pub use recorded::{Judgement, Linearization, Operation, WAYS_MAX, judge, linearize};
 pub use verdict::judge_text;
 

@@ -176,10 +176,10 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
             let text = plugin.data(text);
             let answer = match status {
                 Status::Done => Answer::Done(text),
-                Status::Failed => Answer::failed(&text),
-                Status::Unknown => Answer::unknown(&text),
+                Status::Failed => Answer::Failed(text),
+                Status::Unknown => Answer::Unknown(text),
             };
-            Effect::Reply { request: plugin.data(request), answer }
+            Effect::Reply { request: plugin.data(request), answer, id: Default::default() }
         }
         wire::Effect::Log(text) => Effect::Note(log_note(format!("logs “{}”", text.0))),
         wire::Effect::Warn(text) => Effect::Note(log_note(format!("gets a warning: {}", plugin.placed(&text.0)))),

@@ -77,7 +77,7 @@ pub fn on_event(ctx: &Context<Plugged>, state: &mut State, event: Event<Plugged>
     for effect in effects {
         let counterpart = if is_no_note(&&effect) { counterparts.next() } else { None };
         match (effect, counterpart) {
-            (Effect::Reply { request, answer }, Some(Effect::Reply { request: marked, .. })) => {
+            (Effect::Reply { request, answer, .. }, Some(Effect::Reply { request: marked, .. })) => {
                 out.reply_to(id_in(marked), request, answer);
             }
             (Effect::Send { to, over, mut message }, Some(Effect::Send { message: marked, .. })) => {
@@ -127,7 +127,9 @@ fn unmarked(effect: &Effect<Plugged>) -> Effect<Plugged> {
             message.body = without_marks(&message.body).into();
             message.label = message.label.as_deref().map(without_marks);
         }
-        Effect::Reply { request, answer: Answer::Done(text) | Answer::Refused(text) } => {
+        Effect::Reply {
+            request, answer: Answer::Done(text) | Answer::Failed(text) | Answer::Unknown(text), ..
+        } => {
             *request = without_marks(request);
             *text = without_marks(text);
         }

@@ -24,16 +24,6 @@ use crate::timers::TimerKey;
 use crate::wasi::{Ledger, ProgramState};
 use crate::wire::{Importance, OBJECT, Write, joined, quoted};
 
-/// The rules that the shipped protocols got after their first release; see [`RuleSet::is_added`].
-const ADDED_RULES: [(&str, &str); 6] = [
-    ("paxos", "tell_overtaken"),
-    ("paxos", "grow_waits"),
-    ("2pc", "recover_together"),
-    ("2pc", "grow_waits"),
-    ("vr", "durable_view"),
-    ("vr", "grow_waits"),
-];
-
 /// Leads from a value to its code. It is no part of the value's identity, so editing a comment changes no fingerprint.
 #[derive(Clone, Debug, Default)]
 pub struct Code(pub Option<Arc<Plugin>>);
@@ -323,11 +313,6 @@ impl RuleSet for Rules {
         if index < LIST_LEN_MAX {
             self.bits = self.bits & !(1 << index) | u64::from(on) << index;
         }
-    }
-
-    fn is_added_here(&self, index: usize) -> bool {
-        let description = self.code.description();
-        description.rules.get(index).is_some_and(|rule| ADDED_RULES.contains(&(&description.name, &rule.id)))
     }
 
     fn gap(&self) -> Gap {

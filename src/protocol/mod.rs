@@ -2,8 +2,6 @@
 
 use std::sync::LazyLock;
 
-#[doc(hidden)]
-pub use consensus_lab_api::module::ProtocolCard;
 pub use consensus_lab_api::module::{Module, ProtocolSummary, Transport};
 #[cfg(any(feature = "itchain", feature = "itchain-sockets"))]
 pub use consensus_lab_itchain as itchain;

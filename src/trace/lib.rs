@@ -44,8 +44,6 @@ use thiserror::Error;
 pub use file_kind::{FileKind, SAVED_RUN_MAGIC};
 pub use json::parse_number;
 pub use table::{CellValue, CheckedProperty, Trace, TraceColumn, TraceEnvelope, TraceState, Violation};
-#[doc(hidden)]
-pub use table::{CellValue as Shown, CheckedProperty as Law, Violation as Breach};
 
 /// Maximum size of the input, in bytes.
 pub const BYTES_MAX: usize = 64 << 20;

@@ -7,7 +7,7 @@ import { checkTexts, messageOf } from './checks.js';
 
 /** `added` are the names that the cluster has gained since its start. @typedef {{protocol: string, name: string, members: readonly string[], added: readonly string[]}} Owner */
 
-const FORMAT = 3;
+const FORMAT = 4;
 /** A snapshot replaces the entries once they are this long, and longer than the last snapshot. */
 const COMPACT_CHARS = 64_000;
 
@@ -84,7 +84,7 @@ function parse(texts, owner) {
   if (first.format > FORMAT) throw new Error(`It has format ${first.format}, which needs a newer version of the lab.`);
   const { added = [], generation = 0 } = first;
   if (generation !== generation >>> 0) throw damaged(0);
-  if (![1, 2, FORMAT].includes(first.format) || !Array.isArray(added)) throw damaged(0);
+  if (![1, 2, 3, FORMAT].includes(first.format) || !Array.isArray(added)) throw damaged(0);
   if (describe(first) !== describe(owner))
     throw new Error(`It belongs to ${describe(first)}, not to ${describe(owner)}.`);
   if (added.some((name, index) => name !== owner.added[index]))

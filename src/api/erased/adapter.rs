@@ -73,9 +73,6 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn write(&self, disk: &mut Memory, write: Value) {
         disk.get_mut::<P, P::Durable>().apply(write.take::<P, _>());
     }
-    fn is_added_rule(&self, switches: &Rules, index: usize) -> bool {
-        rules::<P>(switches).is_added_here(index)
-    }
     fn part_of(&self, params: &Value, name: &str) -> Option<&'static Part> {
         P::part_of(params.get::<P, _>(), name)
     }

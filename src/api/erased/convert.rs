@@ -83,7 +83,7 @@ pub(super) fn erase_effects<P: Exhibit>(effects: Effects<P>, out: &mut Effects<E
             Effect::SetTimer { timer: typed, after } => Effect::SetTimer { timer: timer(typed), after },
             Effect::CancelTimer(typed) => Effect::CancelTimer(timer(typed)),
             Effect::Save(write) => Effect::Save(Value::new::<P, _>(write)),
-            Effect::Reply { request, answer } => Effect::Reply { request: Value::new::<P, _>(request), answer },
+            Effect::Reply { request, answer, id } => Effect::Reply { request: Value::new::<P, _>(request), answer, id },
             Effect::Apply(decided) => Effect::Apply(Value::new::<P, _>(decided)),
             Effect::Note(note) => Effect::Note(Value::new::<P, _>(note)),
         });

@@ -14,7 +14,7 @@ use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
 use crate::info::{PropertyInfo, ProtocolInfo};
-use crate::model::{Model, Presentation, Since, sealed, value_functions};
+use crate::model::{Model, Presentation, RuleName, Since, sealed, value_functions};
 use crate::node::{
     ClusterView, Context, Effects, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation, ParamError,
     ParamInfo, Roster,
@@ -53,7 +53,6 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn waits_for_disk(&self, timer: &Timer) -> bool;
     fn new_disk(&self) -> Memory;
     fn write(&self, disk: &mut Memory, write: Value);
-    fn is_added_rule(&self, rules: &Rules, index: usize) -> bool;
     fn reads_clock(&self, rules: &Rules) -> bool;
     fn part_of(&self, params: &Value, name: &str) -> Option<&'static Part>;
     fn quiet_ms(&self, state: &Memory, extensions: u32) -> Option<u32>;
@@ -151,8 +150,11 @@ impl Model for Erased {
     fn rule_count(rules: &Rules) -> usize {
         rules.info.rules.len()
     }
-    fn is_added_rule(rules: &Rules, index: usize) -> bool {
-        rules.switches.protocol().is_added_rule(rules, index)
+    fn rule_name(rules: &Rules, index: usize) -> RuleName {
+        let info = &rules.info;
+        // A loaded protocol lists the rules of the socket layer as its own.
+        let is_of_sockets = index >= info.own_len && info.loaded.is_none();
+        RuleName { protocol: Some(if is_of_sockets { "pocket" } else { info.key }), id: info.rules[index].id }
     }
     fn system_model(rules: &Rules) -> &'static SystemModel {
         rules.info.system_model()

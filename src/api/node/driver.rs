@@ -147,7 +147,7 @@ impl<P: Protocol> Driver<P> {
                     self.in_flight.push_back((peer, Event::Disconnected { peer: me, over }));
                 }
                 Effect::Save(write) => self.nodes[me.index()].disk.apply(write),
-                Effect::Reply { request, answer } => self.answers.push((me, request, answer)),
+                Effect::Reply { request, answer, .. } => self.answers.push((me, request, answer)),
                 Effect::Apply(decided) => self.applied.push((me, decided)),
                 Effect::SetTimer { .. } | Effect::CancelTimer(_) | Effect::Note(_) => {}
             }

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Connection, NodeId, RequestId, RequestIds};
+use super::{Connection, Ignored, NodeId, RequestId};
 use crate::model::Model;
 
 /// The duration of a timer: an inclusive range from which the simulator picks at random.
@@ -29,17 +29,15 @@ impl Delay {
 }
 
 /// The response to a client's request.
-///
-/// An answer has one of three [kinds](Self::kind): the request was carried out, it definitely was not, or the node
-/// cannot tell. The last is a refusal too, made with [`Answer::unknown`], so code that only asks whether a request
-/// succeeded needs no third case.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Answer {
-    /// The request was carried out; the text is its result.
+    /// The request was carried out. The text is its result.
     Done(String),
-    /// There is no result. Make one with [`Answer::failed`] or [`Answer::unknown`], and read it with
-    /// [`kind`](Self::kind) and [`text`](Self::text).
-    Refused(String),
+    /// The request has had no effect and never will. The text is the reason.
+    Failed(String),
+    /// The node has given up on a request that may have taken effect, may do so later, or may never. The text is the
+    /// reason.
+    Unknown(String),
 }
 
 /// What an [`Answer`] says about the effect of its request. These are Jepsen's `:ok`, `:fail` and `:info`.
@@ -53,76 +51,33 @@ pub enum AnswerKind {
     Unknown,
 }
 
-/// How [`Answer::Refused`] stores a kind and a reason in one text, because a released enum cannot get another variant.
-/// Nothing else reads or writes these prefixes.
-struct Refusal<'a> {
-    is_unknown: bool,
-    why: &'a str,
-}
-
-impl<'a> Refusal<'a> {
-    const UNKNOWN: &'static str = "unknown: ";
-    /// Precedes the reason of a failure that would otherwise be misread.
-    const ESCAPE: &'static str = "\0";
-
-    fn decode(text: &'a str) -> Self {
-        match text.strip_prefix(Self::UNKNOWN) {
-            Some(why) => Self { is_unknown: true, why },
-            None => Self { is_unknown: false, why: text.strip_prefix(Self::ESCAPE).unwrap_or(text) },
-        }
-    }
-
-    fn encode(&self) -> Answer {
-        let prefix = match self.is_unknown {
-            true => Self::UNKNOWN,
-            false if self.why.starts_with(Self::UNKNOWN) || self.why.starts_with(Self::ESCAPE) => Self::ESCAPE,
-            false => "",
-        };
-        Answer::Refused([prefix, self.why].concat())
-    }
-}
-
 impl Answer {
     /// The result that represents no value, such as that of reading a key that was never written.
     pub const EMPTY: &'static str = "nothing";
 
-    /// The node gives up on a request that may still take effect.
-    ///
-    /// ```
-    /// # use consensus_lab_api::node::{Answer, AnswerKind};
-    /// let answer = Answer::unknown("the leader stepped down");
-    /// assert_eq!((answer.kind(), answer.text()), (AnswerKind::Unknown, "the leader stepped down"));
-    /// assert_eq!(Answer::failed("the store is full").kind(), AnswerKind::Failed);
-    /// ```
-    pub fn unknown(why: &str) -> Self {
-        Refusal { is_unknown: true, why }.encode()
+    /// [`Answer::Failed`] with a copy of the reason.
+    pub fn failed(why: &str) -> Self {
+        Self::Failed(why.to_owned())
     }
 
-    /// The request has had no effect and never will, whatever the reason's text is.
-    ///
-    /// ```
-    /// # use consensus_lab_api::node::{Answer, AnswerKind};
-    /// let answer = Answer::failed("unknown: key");
-    /// assert_eq!((answer.kind(), answer.text()), (AnswerKind::Failed, "unknown: key"));
-    /// ```
-    pub fn failed(why: &str) -> Self {
-        Refusal { is_unknown: false, why }.encode()
+    /// [`Answer::Unknown`] with a copy of the reason.
+    pub fn unknown(why: &str) -> Self {
+        Self::Unknown(why.to_owned())
     }
 
     /// Whether the request took effect.
     pub fn kind(&self) -> AnswerKind {
         match self {
             Self::Done(_) => AnswerKind::Done,
-            Self::Refused(text) if Refusal::decode(text).is_unknown => AnswerKind::Unknown,
-            Self::Refused(_) => AnswerKind::Failed,
+            Self::Failed(_) => AnswerKind::Failed,
+            Self::Unknown(_) => AnswerKind::Unknown,
         }
     }
 
     /// The result, or the reason why there is none.
     pub fn text(&self) -> &str {
         match self {
-            Self::Done(result) => result,
-            Self::Refused(text) => Refusal::decode(text).why,
+            Self::Done(text) | Self::Failed(text) | Self::Unknown(text) => text,
         }
     }
 }
@@ -184,8 +139,11 @@ pub enum Effect<P: Model> {
     Reply {
         /// The request as the node received it.
         request: P::Request,
-        /// Its result, or why it is refused.
+        /// Its result, or why there is none.
         answer: Answer,
+        /// In real time, the id with which an earlier step has received the request.
+        #[serde(skip)]
+        id: Ignored<RequestId>,
     },
     /// Pass the next decided value to the application's state machine, if there is one.
     Apply(P::Applied),
@@ -199,7 +157,7 @@ const USUAL_COUNT: usize = 8;
 /// The effects of one step, in the order in which they were emitted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(transparent, bound(serialize = "Effect<P>: Serialize", deserialize = "Effect<P>: Deserialize<'de>"))]
-pub struct Effects<P: Model>(pub(super) Vec<Effect<P>>, #[serde(skip)] RequestIds<usize>);
+pub struct Effects<P: Model>(pub(super) Vec<Effect<P>>);
 
 impl<P: Model> Default for Effects<P> {
     fn default() -> Self {
@@ -210,7 +168,7 @@ impl<P: Model> Default for Effects<P> {
 impl<P: Model> Effects<P> {
     /// Creates an empty list.
     pub fn new() -> Self {
-        Self(Vec::with_capacity(USUAL_COUNT), RequestIds::default())
+        Self(Vec::with_capacity(USUAL_COUNT))
     }
 
     /// Adds an effect.
@@ -259,27 +217,20 @@ impl<P: Model> Effects<P> {
     }
 
     /// Refuses a request that has had no effect and never will. If that is not certain, [`reply`](Self::reply) with
-    /// [`Answer::unknown`].
+    /// [`Answer::Unknown`].
     pub fn refuse(&mut self, request: P::Request, why: impl Into<String>) {
-        self.reply(request, Answer::failed(&why.into()));
+        self.reply(request, Answer::Failed(why.into()));
     }
 
     /// Answers a request.
     pub fn reply(&mut self, request: P::Request, answer: Answer) {
-        self.0.push(Effect::Reply { request, answer });
+        self.reply_to(RequestId::NONE, request, answer);
     }
 
     /// Answers a request that an earlier step has received with this id.
     #[doc(hidden)]
     pub fn reply_to(&mut self, id: RequestId, request: P::Request, answer: Answer) {
-        self.1.keep(self.0.len(), id);
-        self.reply(request, answer);
-    }
-
-    /// Takes the ids that [`reply_to`](Self::reply_to) has got, by the positions of their effects.
-    #[doc(hidden)]
-    pub fn take_reply_ids(&mut self) -> RequestIds<usize> {
-        std::mem::take(&mut self.1)
+        self.0.push(Effect::Reply { request, answer, id: Ignored(id) });
     }
 
     /// Outputs the next decided value.

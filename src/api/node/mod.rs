@@ -7,8 +7,6 @@
 //! gets randomness by setting a timer with a [`Delay`] range, from which the simulator picks.
 
 mod buggify;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod context;
 mod driver;
 mod effect;
@@ -19,6 +17,7 @@ mod params;
 mod property;
 mod request_id;
 mod rules;
+pub mod wire;
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -43,14 +42,10 @@ pub use property::{
     ClusterView, Finding, Groups, Importance, KeyFields, Observation, Property, Requirement, Sometimes,
 };
 #[doc(hidden)]
-pub use request_id::{Ignored, RequestId, RequestIds};
+pub use request_id::{Ignored, RequestId};
 pub use rules::{
     RULES_MAX, RuleGroup, RuleInfo, RulePreset, RuleSet, groups_are_known, presets_are_known, rule_bits, rules_of_bits,
 };
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 /// The bounds on all of a protocol's data types: they can be cloned, compared, hashed and serialized.
 pub trait Data: Clone + Debug + Eq + Hash + Serialize + DeserializeOwned + 'static {}
@@ -62,6 +57,25 @@ pub trait Disk: Data + Default {
     type Write: Data;
     /// Applies a write in place. The disk is cloned first only if a checkpoint shares it.
     fn apply(&mut self, write: Self::Write);
+
+    /// Applies a record from the store of the real-time node `me`. A protocol that has changed what it writes
+    /// translates the records of its earlier versions here.
+    fn restore(&mut self, record: DiskRecord<Self, Self::Write>, _me: NodeId) {
+        match record {
+            DiskRecord::Snapshot(whole) => *self = whole,
+            DiskRecord::Write(write) => self.apply(write),
+        }
+    }
+}
+
+/// What a real-time node stores, as JSON. The JSON of a protocol's disk and writes is therefore a stored format.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum DiskRecord<D, W> {
+    /// The whole disk.
+    Snapshot(D),
+    /// One write to it.
+    Write(W),
 }
 
 /// The disk of a protocol without durable state.
@@ -150,6 +164,17 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
 
     /// Handles one event by updating the state and emitting effects.
     fn on_event(ctx: &Context<Self>, state: &mut Self::State, event: Event<Self>, out: &mut Effects<Self>);
+
+    /// The bytes that the socket layer carries for a message; `None` if it cannot be serialized. Tables count these
+    /// bytes, so a protocol whose message type changes can keep its stored runs by keeping its encoding.
+    fn encode(message: &Self::Message) -> Option<Vec<u8>> {
+        wire::encode(message)
+    }
+
+    /// The inverse of [`encode`](Self::encode); `None` unless the bytes are exactly one message.
+    fn decode(bytes: &[u8]) -> Option<Self::Message> {
+        wire::decode(bytes)
+    }
 
     /// The parts of a state whose change makes a key frame, such as the role, leader, membership and commit index.
     ///

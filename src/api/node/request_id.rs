@@ -32,28 +32,3 @@ impl<T> Eq for Ignored<T> {}
 impl<T> Hash for Ignored<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
-
-/// Ids by key, for requests that wait in a released type, which cannot get another field.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct RequestIds<K>(Ignored<Vec<(K, RequestId)>>);
-
-impl<K> Default for RequestIds<K> {
-    fn default() -> Self {
-        Self(Ignored::default())
-    }
-}
-
-impl<K: PartialEq> RequestIds<K> {
-    /// Keeps an id until it is taken. [`RequestId::NONE`] needs no memory.
-    pub fn keep(&mut self, key: K, id: RequestId) {
-        if id != RequestId::NONE {
-            self.0.0.push((key, id));
-        }
-    }
-
-    /// Removes the oldest id with this key. Returns [`RequestId::NONE`] if there is none.
-    pub fn take(&mut self, key: &K) -> RequestId {
-        let position = self.0.0.iter().position(|(other, _)| other == key);
-        position.map_or(RequestId::NONE, |position| self.0.0.remove(position).1)
-    }
-}

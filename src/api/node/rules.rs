@@ -73,18 +73,6 @@ pub trait RuleSet: Data + Default {
         Self::cards().len()
     }
 
-    /// Whether the rule at this index was added after a release. Random faults leave such a rule alone, so that a
-    /// stored script draws the same rules as before.
-    fn is_added(_index: usize) -> bool {
-        false
-    }
-
-    /// As [`is_added`](Self::is_added), also for rules that are known only at run time.
-    #[doc(hidden)]
-    fn is_added_here(&self, index: usize) -> bool {
-        Self::is_added(index)
-    }
-
     /// The index of the rule with this id.
     fn find(id: &str) -> Option<usize> {
         Self::cards().iter().position(|card| card.id == id)
@@ -185,21 +173,17 @@ impl RuleSet for () {
 /// `rule_set! { presets: PRESETS; groups: GROUPS; use vote_once; … }` also declares presets and groups. Naming an
 /// unknown rule in either is a compile error.
 ///
-/// A new field in `Switches` breaks code that names all of them. So a rule that is added after a release is written
-/// after the one that it follows, as `use vote_once + new_rule;`. It has no field there; [`RuleSet::switch`] sets it.
-/// See also [`RuleSet::is_added`].
-///
 /// With `mod` in place of `use`, the macro declares the modules itself, but `cargo fmt` then does not find them.
 #[macro_export]
 macro_rules! rule_set {
-    ($(presets: $presets:expr;)? $(groups: $groups:expr;)? $(mod $rule:ident $(+ $added:ident)*;)+) => {
-        $(mod $rule; $(mod $added;)*)+
-        $crate::rule_set! { $(presets: $presets;)? $(groups: $groups;)? $(use $rule $(+ $added)*;)+ }
+    ($(presets: $presets:expr;)? $(groups: $groups:expr;)? $(mod $rule:ident;)+) => {
+        $(mod $rule;)+
+        $crate::rule_set! { $(presets: $presets;)? $(groups: $groups;)? $(use $rule;)+ }
     };
-    ($(presets: $presets:expr;)? $(groups: $groups:expr;)? $(use $rule:ident $(+ $added:ident)*;)+) => {
+    ($(presets: $presets:expr;)? $(groups: $groups:expr;)? $(use $rule:ident;)+) => {
         /// The current rules. The switches are private; handlers call the decision methods that the rules define.
         #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-        pub struct Rules { $($rule: bool, $($added: bool,)*)+ }
+        pub struct Rules { $($rule: bool,)+ }
 
         /// The rules as named fields: `Rules::from(Switches { …: false, ..Switches::default() })`. `Default` uses each
         /// rule's default.
@@ -216,12 +200,12 @@ macro_rules! rule_set {
 
         impl From<Switches> for Rules {
             fn from(on: Switches) -> Self {
-                Self { $($rule: on.$rule, $($added: $added::CARD.default,)*)+ }
+                Self { $($rule: on.$rule,)+ }
             }
         }
 
         impl Rules {
-            const CARDS: &[$crate::node::RuleInfo] = &[$($rule::CARD, $($added::CARD,)*)+];
+            const CARDS: &[$crate::node::RuleInfo] = &[$($rule::CARD,)+];
         }
 
         const _: () = assert!(Rules::CARDS.len() <= $crate::node::RULES_MAX, "too many rules: workers receive them as a 128-bit set");
@@ -261,17 +245,12 @@ macro_rules! rule_set {
                 $groups
             })?
 
-            fn is_added(index: usize) -> bool {
-                let added: &[&str] = &[$($($added::CARD.id,)*)+];
-                Self::CARDS.get(index).is_some_and(|card| added.contains(&card.id))
-            }
-
             fn is_on(&self, index: usize) -> bool {
-                [$(self.$rule, $(self.$added,)*)+].get(index).copied().unwrap_or(false)
+                [$(self.$rule,)+].get(index).copied().unwrap_or(false)
             }
 
             fn switch(&mut self, index: usize, on: bool) {
-                if let Some(switch) = [$(&mut self.$rule, $(&mut self.$added,)*)+].into_iter().nth(index) {
+                if let Some(switch) = [$(&mut self.$rule,)+].into_iter().nth(index) {
                     *switch = on;
                 }
             }

@@ -3,8 +3,6 @@
 //! formatted and node ids are resolved to names.
 
 mod appearance;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod diagram;
 mod domain;
 mod frame;
@@ -54,10 +52,6 @@ pub use tolerance::{Churn, Down, Members, Reconfiguration, Tolerance};
 pub use verbs::Tense;
 pub use warning::{RoundTrips, Warning};
 pub use workload::Workload;
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 /// A read-only view of one running node, from which a protocol computes its cells.
 pub struct NodeView<'a, P: Model> {

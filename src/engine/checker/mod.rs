@@ -5,8 +5,6 @@
 //! the same steps violate nothing with that rule on. A [`Report`] states everything that a result depends on.
 
 mod alternatives;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod config;
 mod controls;
 mod effect;
@@ -47,7 +45,3 @@ pub use searcher::{Searcher, search};
 pub use status::{Ending, SearchStatus};
 #[doc(hidden)]
 pub use {lanes::LaneReport, report::WideWalks, searcher::outcome_of};
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;

@@ -13,9 +13,6 @@ use crate::view::{
 };
 use crate::world::{Machine, Status, World};
 
-#[doc(hidden)]
-pub use self::{Contents as Snapshot, contents as snapshot};
-
 /// Each node's status and cells at one frame, before diffing.
 pub type Contents = SortedMap<NodeId, (&'static str, Vec<Content>)>;
 

@@ -9,8 +9,6 @@ pub(crate) mod caption;
 #[doc(hidden)]
 pub mod card;
 mod clients;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod difference;
 mod drawings;
 pub mod frame;
@@ -82,10 +80,6 @@ pub use session::{Limits, Progress};
 pub use table_lint::{check_stories, spare_lines_of_tables, table_warnings};
 #[doc(hidden)]
 pub use written::{WrittenTable, written_tables};
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 /// The checker without type parameters: a search for a counterexample, the alternatives at a frame, or what nodes know.
 pub mod checker {

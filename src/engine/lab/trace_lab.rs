@@ -10,7 +10,7 @@ use super::trace_search::TraceQuery;
 use super::{Found, HITS_MAX, Hit, Job, Lab, Limits, Progress, READ_ONLY, Unit, VERSION};
 use crate::node::fingerprint_of;
 use crate::scenario::Diagnostic;
-use crate::trace::{self, Law, Shown, Trace, TraceColumn, TraceError};
+use crate::trace::{self, CellValue, CheckedProperty, Trace, TraceColumn, TraceError};
 use crate::view::{
     BranchInfo, Card, Cell, Change, ColumnInfo, EnvelopeInfo, Frame, ItemInfo, KeyMoment, LabStatus, Mark, MomentCell,
     Outcome, PropertyStanding, Reason, Row, Setup, StoryLine,
@@ -135,7 +135,7 @@ impl TraceLab {
         let cell = |column| {
             let shown = |at| self.trace.cell(at, row, column).filter(|shown| !shown.text.is_empty());
             let (now, was) = (shown(at), shown(since));
-            let values = |now: &Shown| match &*now.parts {
+            let values = |now: &CellValue| match &*now.parts {
                 [] => vec![now.text.to_string()],
                 parts => parts.iter().map(|part| part.to_string()).collect(),
             };
@@ -226,7 +226,7 @@ fn time_ms(frame: usize) -> f64 {
 
 impl Lab for TraceLab {
     fn setup(&self) -> Setup {
-        let law = |law: &Law| ItemInfo { id: law.id, title: law.title, help: law.help };
+        let law = |law: &CheckedProperty| ItemInfo { id: law.id, title: law.title, help: law.help };
         let summary = "A trace recorded by another tool. It is read-only.";
         Setup {
             version: VERSION,
@@ -285,7 +285,7 @@ impl Lab for TraceLab {
         let at = self.shown;
         let since = since.unwrap_or(at.saturating_sub(1)).min(at);
         let rows: Vec<Row> = (0..self.trace.rows.len()).map(|row| self.row(row, at, since)).collect();
-        let standing = |law: &Law| {
+        let standing = |law: &CheckedProperty| {
             let breach = law.violation.as_ref().filter(|breach| breach.moment <= at);
             PropertyStanding {
                 id: law.id,

@@ -3,7 +3,7 @@
 
 use super::query_syntax::{self, Clause};
 use crate::scenario::Diagnostic;
-use crate::trace::{Shown, Trace, parse_number};
+use crate::trace::{CellValue, Trace, parse_number};
 
 /// A parsed query.
 pub struct TraceQuery {
@@ -74,7 +74,7 @@ impl Condition {
 }
 
 impl Operator {
-    fn fits(self, shown: &Shown, value: &str) -> bool {
+    fn fits(self, shown: &CellValue, value: &str) -> bool {
         let is_same = |text: &str| text.eq_ignore_ascii_case(value);
         let numbers = || parse_number(&shown.text).zip(parse_number(value));
         match self {

@@ -9,9 +9,6 @@ use crate::timeline::{Key, KeyKind};
 use crate::view::{Exhibit, Reason};
 use crate::world::{Action, Machine, Status, Step, World};
 
-#[doc(hidden)]
-pub use self::envelope_words as letter_words;
-
 /// The name of a machine's status.
 pub fn status_word(status: Status) -> &'static str {
     match status {

@@ -48,8 +48,6 @@
 mod act;
 mod broken_story;
 mod check_lines;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod completion;
 mod condition;
 mod config_warnings;
@@ -136,10 +134,6 @@ pub use unmatched::unmatched_values;
 pub use violations::Violated;
 pub use watch::Watch;
 pub use write_script::write_script;
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 /// The maximum size of a script, in bytes.
 pub const TEXT_BYTES_MAX: usize = 64 << 10;

@@ -112,7 +112,7 @@ mod tests {
             (done(Answer::EMPTY), "nothing empty done"),
             (done(""), "nothing empty done"),
             (done("unknown"), "done unknown"),
-            (RequestStatus::Answered(Answer::Refused("no".to_owned())), "refused failed"),
+            (RequestStatus::Answered(Answer::Failed("no".to_owned())), "refused failed"),
             (RequestStatus::Answered(Answer::unknown("timeout")), "refused unknown"),
         ] {
             let holding: Vec<&str> = WORDS.into_iter().filter(|word| is(&heard, word)).collect();
@@ -134,6 +134,6 @@ mod tests {
     fn the_reason_of_an_unknown_outcome_follows_either_word() {
         let heard = RequestStatus::Answered(Answer::unknown("too late"));
         assert!(is(&heard, "unknown: too late") && is(&heard, "refused: too late") && !is(&heard, "refused: no"));
-        assert!(!is(&RequestStatus::Answered(Answer::Refused("too late".to_owned())), "unknown: too late"));
+        assert!(!is(&RequestStatus::Answered(Answer::Failed("too late".to_owned())), "unknown: too late"));
     }
 }

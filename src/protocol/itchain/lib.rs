@@ -70,8 +70,8 @@
 //! # Layout
 //!
 //! `step` passes an event to `peers::gateway`, to `api` or to the component that owns the timer. `bus` then dispatches the
-//! published topics to the components in `peers`, `ledger` and `agreement` until its queue is empty. `released` converts
-//! the handlers' greetings, timers and writes to and from the public types. `presentation` has the tables, the sentences
+//! published topics to the components in `peers`, `ledger` and `agreement` until its queue is empty. `wire` has the
+//! bytes of a message over sockets. `presentation` has the tables, the sentences
 //! and the words of scripts.
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
@@ -83,8 +83,6 @@ mod answers;
 mod api;
 mod bus;
 mod byzantine;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod ledger;
 mod message;
 mod note;
@@ -92,10 +90,10 @@ mod params;
 mod peers;
 mod presentation;
 mod properties;
-mod released;
 mod rules;
 mod state;
 mod step;
+mod wire;
 
 #[cfg(test)]
 mod tests;
@@ -112,15 +110,10 @@ pub use ledger::block::{Block, Height};
 pub use ledger::chain::Chain;
 pub use ledger::disk::{Durable, Write};
 pub use ledger::transaction::{Call, Transaction};
-pub use message::{Leader, Message, Request, TERM_MAX, Term};
+pub use message::{Leader, Message, Request, TERM_MAX, Term, Timer};
 pub use params::{Engine, Params};
-pub use released::Timer;
 pub use rules::{Rules, Switches};
 pub use state::{Consensus, Link, Peers, Source, State, Sync};
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 #[doc(hidden)]
 pub use bus::topic::Component;
@@ -154,7 +147,7 @@ impl Protocol for ItChain {
     }
 
     fn on_event(ctx: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {
-        step::handle(ctx, state, released::input(ctx, event), Bus::new(out));
+        step::handle(ctx, state, event, Bus::new(out));
     }
 
     fn waits_for_disk(timer: &Timer) -> bool {
@@ -167,6 +160,14 @@ impl Protocol for ItChain {
             Timer::Rotate => !rules.rotates(),
             _ => false,
         }
+    }
+
+    fn encode(message: &Message) -> Option<Vec<u8>> {
+        wire::encode(message)
+    }
+
+    fn decode(bytes: &[u8]) -> Option<Message> {
+        wire::decode(bytes)
     }
 
     fn importance(note: &Note) -> Option<Importance> {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::node::{Connection, NodeId, Roster};
+use crate::node::{NodeId, Roster};
 
 use super::ledger::block::{Block, Height};
 use super::ledger::network::Greeting;
@@ -175,10 +175,14 @@ pub enum Message {
     RequestBlock(Height),
     /// The requested block, if the sender has it.
     Block { height: Height, block: Option<Arc<Block>> },
+
+    // ---- networks ----
+    /// The sender's network: its founders, its size, and whether its chain has transactions.
+    Founders(Box<Greeting>),
 }
 
-/// The timers of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The timers of a node. Recordings name a timer by its position, so their order must not change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
     /// The election timeout, after which a node becomes a candidate or abandons its round.
     Election,
@@ -192,27 +196,16 @@ pub enum Timer {
     Sync,
     /// The delay before redialling an unreachable or disconnected node.
     Redial(NodeId),
+    /// The interval at which the leader checks whom to admit or remove, and a newcomer looks for the members.
+    RollCall,
     /// The interval for gossiping the peer table to neighbours.
     Gossip,
     /// The interval for leader rotation.
     Rotate,
     /// The interval at which the leader polls silent peers for their status.
     Standing,
-    /// The interval at which the leader checks whom to admit or remove, and a newcomer looks for the members.
-    RollCall,
     /// Fires when the node's own vote is durable and can be counted.
     OwnVote(Stage, StateId),
-}
-
-/// What a step handles.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Input {
-    Message { from: NodeId, over: Option<Connection>, message: Message },
-    Greeting { from: NodeId, over: Option<Connection>, greeting: Greeting },
-    Connected { peer: NodeId, over: Connection },
-    Disconnected { peer: NodeId, over: Connection },
-    Timer(Timer),
-    Request(Request),
 }
 
 /// Which part of a stored block is tampered with.

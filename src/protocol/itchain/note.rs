@@ -322,6 +322,8 @@ pub enum Note {
     ChecksPeer(NodeId),
     // ---- networks ----
     AwaitsFounders(NodeId),
+    /// A peer has named its founders to a node that does not compare them.
+    IgnoresFounders(NodeId),
     SharesFounders(NodeId),
     LearnsFounders(NodeId),
     KeepsNetwork(NodeId),

@@ -1,4 +1,4 @@
-//! A node's start, and the component that gets each input first. The bus does the rest of the step.
+//! A node's start, and the component that gets each event first. The bus does the rest of the step.
 
 use std::sync::Arc;
 
@@ -10,10 +10,10 @@ use crate::ledger::block::Block;
 use crate::ledger::contracts::WorldState;
 use crate::ledger::disk::{Durable, Write};
 use crate::ledger::members::Members;
-use crate::ledger::network::{Founders, NetworkWrite};
+use crate::ledger::network::Founders;
 use crate::ledger::{blockchain, txpool};
-use crate::message::{Input, Leader, Timer};
-use crate::node::{Context, NodeId};
+use crate::message::{Leader, Message, Timer};
+use crate::node::{Context, Event, NodeId};
 use crate::note::Note;
 use crate::peers::meeting::{self, Networks};
 use crate::peers::{election, gateway, peer};
@@ -33,7 +33,7 @@ pub fn start(ctx: &Context<ItChain>, disk: &Durable, mut bus: Bus<'_>) -> State 
     let remembered: SortedSet<NodeId> =
         disk.peers.iter().chain(state.gateway.wanted.iter()).copied().filter(|node| known(node)).collect();
     if membership::applies(ctx) && ctx.contact.is_none() && disk.chain.is_empty() && state.members().is_empty() {
-        bus.save_network(&NetworkWrite::Founded(ctx.me));
+        bus.out().save(Write::Founded);
         state.ivm.members = Members::founded_by(Arc::new([ctx.me].into()));
     }
     let contact = ctx.contact.filter(known);
@@ -58,35 +58,34 @@ pub fn start(ctx: &Context<ItChain>, disk: &Durable, mut bus: Bus<'_>) -> State 
     state
 }
 
-/// Handles an input, and all that the components publish because of it.
-pub fn handle(ctx: &Context<ItChain>, state: &mut State, input: Input, mut bus: Bus<'_>) {
+/// Handles an event, and all that the components publish because of it.
+pub fn handle(ctx: &Context<ItChain>, state: &mut State, event: Event<ItChain>, mut bus: Bus<'_>) {
     meeting::apply_rule(ctx, state);
-    match input {
-        Input::Greeting { from, over: Some(over), greeting } if state.gateway.is_open(from, over) => {
-            meeting::receive_greeting(ctx, state, (from, over), greeting, &mut bus);
+    match event {
+        Event::Message { from, over: Some(over), message: Message::Founders(greeting) }
+            if ctx.rules.compares_founders(&ctx.params) && state.gateway.is_open(from, over) =>
+        {
+            meeting::receive_greeting(ctx, state, (from, over), *greeting, &mut bus);
         }
-        Input::Message { from, over: Some(over), .. } if !meeting::screen(ctx, state, (from, over), &mut bus) => {}
-        input => pass_to_component(ctx, state, input, &mut bus),
+        Event::Message { from, over: Some(over), .. } if !meeting::screen(ctx, state, (from, over), &mut bus) => {}
+        event => pass_to_component(ctx, state, event, &mut bus),
     }
     bus.run(ctx, state);
 }
 
-fn pass_to_component(ctx: &Context<ItChain>, state: &mut State, input: Input, bus: &mut Bus<'_>) {
-    if let Input::Message { from, .. } | Input::Greeting { from, .. } = input {
-        roll_call::heard(state, from);
-    }
-    if let Input::Message { from, message, .. } = &input {
+fn pass_to_component(ctx: &Context<ItChain>, state: &mut State, event: Event<ItChain>, bus: &mut Bus<'_>) {
+    if let Event::Message { from, message, .. } = &event {
+        roll_call::heard(state, *from);
         election::heard(state, *from, message, bus);
     }
     #[cfg(test)]
-    let (component, before) = (component_of(&input), state.clone());
-    match input {
-        Input::Message { from, over, message } => gateway::receive(state, (from, over), message, bus),
-        Input::Greeting { from, .. } => bus.note(Note::NotConnected(from)),
-        Input::Connected { peer, over } => gateway::opened(ctx, state, peer, over, bus),
-        Input::Disconnected { peer, over } => gateway::closed(ctx, state, peer, over, bus),
-        Input::Request(request) => api::ask(ctx, state, request, bus),
-        Input::Timer(timer) => handle_timer(ctx, state, timer, bus),
+    let (component, before) = (component_of(&event), state.clone());
+    match event {
+        Event::Message { from, over, message } => gateway::receive(state, (from, over), message, bus),
+        Event::Connected { peer, over } => gateway::opened(ctx, state, peer, over, bus),
+        Event::Disconnected { peer, over } => gateway::closed(ctx, state, peer, over, bus),
+        Event::Request(request) => api::ask(ctx, state, request, bus),
+        Event::Timer(timer) => handle_timer(ctx, state, timer, bus),
     }
     #[cfg(test)]
     crate::bus::dispatch::assert_own(component, &before, state);
@@ -108,20 +107,18 @@ fn handle_timer(ctx: &Context<ItChain>, state: &mut State, timer: Timer, bus: &m
     }
 }
 
-/// The component that handles an input first.
+/// The component that handles an event first.
 #[cfg(test)]
-fn component_of(input: &Input) -> crate::Component {
+fn component_of(event: &Event<ItChain>) -> crate::Component {
     use crate::Component;
-    match input {
-        Input::Message { .. } | Input::Greeting { .. } | Input::Connected { .. } | Input::Disconnected { .. } => {
-            Component::Gateway
-        }
-        Input::Request(_) => Component::Api,
-        Input::Timer(Timer::Election | Timer::ElectionLimit | Timer::Gossip | Timer::Rotate) => Component::Peer,
-        Input::Timer(Timer::Batch) => Component::TxPool,
-        Input::Timer(Timer::View | Timer::Standing | Timer::RollCall | Timer::OwnVote(..)) => Component::Consensus,
-        Input::Timer(Timer::Sync) => Component::Blockchain,
-        Input::Timer(Timer::Redial(_)) => Component::Gateway,
+    match event {
+        Event::Message { .. } | Event::Connected { .. } | Event::Disconnected { .. } => Component::Gateway,
+        Event::Request(_) => Component::Api,
+        Event::Timer(Timer::Election | Timer::ElectionLimit | Timer::Gossip | Timer::Rotate) => Component::Peer,
+        Event::Timer(Timer::Batch) => Component::TxPool,
+        Event::Timer(Timer::View | Timer::Standing | Timer::RollCall | Timer::OwnVote(..)) => Component::Consensus,
+        Event::Timer(Timer::Sync) => Component::Blockchain,
+        Event::Timer(Timer::Redial(_)) => Component::Gateway,
     }
 }
 
@@ -159,7 +156,7 @@ fn founders(ctx: &Context<ItChain>, disk: &Durable, networks: &Networks) -> Foun
         Some(joined) => joined.founders.clone(),
         None if !networks.left.is_empty() => Founders::default(),
         None if ctx.cluster.contains(&ctx.me) => Arc::new(ctx.cluster.iter().copied().collect()),
-        None if disk.has_founded(ctx.me) => Arc::new([ctx.me].into()),
+        None if disk.has_founded => Arc::new([ctx.me].into()),
         None => Founders::default(),
     }
 }

@@ -10,7 +10,7 @@ use crate::wire::domain_message::BroadcastId;
 /// Formats the reply to a command.
 pub fn answer(reply: &Reply, roster: &Roster) -> Answer {
     let done = |text: String| Answer::Done(text);
-    let refused = |text: &str| Answer::Refused(text.to_owned());
+    let refused = |text: &str| Answer::Failed(text.to_owned());
     match reply {
         Reply::Opens(id) => done(format!("opens socket {}", id.0)),
         Reply::Reuses(id) => done(format!("uses socket {}", id.0)),
@@ -26,8 +26,8 @@ pub fn answer(reply: &Reply, roster: &Roster) -> Answer {
         Reply::Stalled => done("stalled".to_owned()),
         Reply::Drained => done("drained".to_owned()),
         Reply::Refused(error @ SocketError::RequestTimedOut { .. }) => Answer::unknown(&error.to_string()),
-        Reply::Refused(error) => Answer::Refused(error.to_string()),
-        Reply::NotConfigured(field) => Answer::Refused(missing(*field)),
+        Reply::Refused(error) => Answer::Failed(error.to_string()),
+        Reply::NotConfigured(field) => Answer::Failed(missing(*field)),
         Reply::IsStopped => refused("The network module was stopped."),
         Reply::NoSocket => refused("There is no socket with this node."),
         Reply::Itself => refused("A node has no socket with itself."),

@@ -8,9 +8,6 @@ use crate::node::NodeId;
 use super::socket::SocketState;
 use super::wire::handshake::HelloError;
 
-#[doc(hidden)]
-pub use self::StreamError as Broken;
-
 /// The scope of an error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Class {

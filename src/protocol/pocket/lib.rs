@@ -56,8 +56,8 @@
 //! # Layout
 //!
 //! An incoming message passes through [`Socketed`] → [`net`] → [`socket`] → [`wire::chunk_reader`] and becomes a packet
-//! for the consensus layer, a broadcast or a pending request. [`wire`] defines the wire format. `released` converts the
-//! handlers' timers to and from the public type. `presentation` adds the sockets' columns, sentences and script words to
+//! for the consensus layer, a broadcast or a pending request. [`wire`] defines the wire format.
+//! `presentation` adds the sockets' columns, sentences and script words to
 //! those of the protocol.
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
@@ -69,8 +69,6 @@ mod answers;
 mod bounded;
 mod broadcast;
 mod catch_up;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 #[doc(hidden)]
 pub mod error;
 mod limits;
@@ -81,7 +79,6 @@ mod observer;
 pub mod params;
 mod presentation;
 mod properties;
-mod released;
 mod request;
 pub mod rules;
 #[doc(hidden)]
@@ -101,10 +98,6 @@ pub use limits::Limits;
 pub use params::Params;
 pub use request::Order;
 pub use rules::{Rules, Switches};
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 #[doc(hidden)]
 pub use adapter::socketed::Note;

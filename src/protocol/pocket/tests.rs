@@ -82,7 +82,7 @@ pub(crate) fn violated_after(edit: impl FnOnce(&mut net::Net)) -> Vec<&'static s
 }
 
 fn refused(sentence: &str) -> Option<Answer> {
-    Some(Answer::Refused(sentence.to_owned()))
+    Some(Answer::Failed(sentence.to_owned()))
 }
 
 fn done(words: &str) -> Option<Answer> {
@@ -199,7 +199,7 @@ fn orders_that_wait_have_a_bound() {
     for _ in 0..WRITES_MAX + WAITING_MAX {
         answers.extend(answer(&bench.order(Order::Fill { to: PEER, bytes: 1 })));
     }
-    assert!(answers.len() >= KEPT_MAX && answers.iter().all(|answer| matches!(answer, Answer::Refused(_))));
+    assert!(answers.len() >= KEPT_MAX && answers.iter().all(|answer| matches!(answer, Answer::Failed(_))));
 }
 
 #[test]

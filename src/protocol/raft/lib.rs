@@ -81,8 +81,8 @@
 //! # Layout
 //!
 //! This module dispatches events to the handlers in `clients`, `elections`, `replication` and `members`, which use
-//! `storage` and consult `rules`. Handlers record their decisions as notes. `released` converts the handlers' timers and
-//! results to and from the public types. `presentation` has the tables, the sentences and the words of scripts.
+//! `storage` and consult `rules`. Handlers record their decisions as notes. `wire` has the bytes of a message
+//! over sockets. `presentation` has the tables, the sentences and the words of scripts.
 //!
 //! # Example
 //!
@@ -110,8 +110,6 @@ use consensus_lab_api::{collections, node, view};
 use consensus_lab_history as history;
 
 mod clients;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod elections;
 mod members;
 mod message;
@@ -120,21 +118,21 @@ mod numbers;
 mod params;
 mod presentation;
 mod properties;
-mod released;
 mod replication;
 mod rules;
 mod state;
 mod storage;
+mod wire;
 
 #[cfg(test)]
 mod tests;
 
 use crate::node::{
-    Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Sometimes, fingerprint_of,
+    Context, Effects, Event, Ignored, Importance, KeyFields, NodeId, Observation, Property, Protocol, Sometimes,
+    fingerprint_of,
 };
 use consensus_lab_api::registry::Registration;
 
-use clients::answers::AnswerTimer;
 use clients::{answers, client, reads};
 use elections::{election, roles, transfer, votes};
 use replication::{commit, entries, followers, install, send};
@@ -147,15 +145,11 @@ pub use message::{
 pub use numbers::{Index, TERM_MAX, Term};
 pub use params::Params;
 pub use rules::{Rules, Switches};
-pub use state::{Changing, Incoming, Origin, Pending, Progress, Read, Role, State};
+pub use state::{Changing, Incoming, LocalClient, Origin, Pending, Progress, Read, Role, State};
 pub use storage::disk::{Applied, Persistent, Snapshot, Write};
 pub use storage::entry::{ClientSession, Command, Entry, Proposal};
 pub use storage::log::{Base, Log};
 pub use storage::store::{Client, Outcome, Part, Store};
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 #[doc(hidden)]
 pub use note::Note;
@@ -201,9 +195,20 @@ impl Protocol for Raft {
         match event {
             Event::Message { from, message, .. } => handle_message(ctx, state, from, message, out),
             Event::Timer(timer) => handle_timer(ctx, state, timer, out),
-            Event::Request(request) => client::handle_request(ctx, state, Origin::Here(request.clone()), request, out),
+            Event::Request(request) => {
+                let client = LocalClient { request: request.clone(), id: Ignored(ctx.request_id) };
+                client::handle_request(ctx, state, Origin::Here(client), request, out);
+            }
             Event::Connected { .. } | Event::Disconnected { .. } => out.note(Note::HasNoConnections),
         }
+    }
+
+    fn encode(message: &Message) -> Option<Vec<u8>> {
+        wire::encode(message)
+    }
+
+    fn decode(bytes: &[u8]) -> Option<Message> {
+        wire::decode(bytes)
     }
 
     fn importance(note: &Note) -> Option<Importance> {
@@ -292,10 +297,8 @@ fn handle_timer(ctx: &Context<Raft>, state: &mut State, timer: Timer, out: &mut 
         Timer::Sticky => state.is_sticky = false,
         Timer::Lease(round) => reads::expire_lease(state, round, out),
         Timer::Transfer => transfer::abort(state, out),
-        Timer::Answer(number) => match AnswerTimer::decode(number) {
-            AnswerTimer::Pending => answers::give_up_pending(state, out),
-            AnswerTimer::Forwarded(ticket) => client::handle_forward_timeout(state, ticket, out),
-        },
+        Timer::Pending => answers::give_up_pending(state, out),
+        Timer::Forwarded(ticket) => client::handle_forward_timeout(state, ticket, out),
         Timer::Saved(index) => commit::handle_log_persisted(ctx, state, index, out),
     }
 }

@@ -166,9 +166,10 @@ pub enum Timer {
     Lease(u64),
     /// The timeout of a leadership transfer.
     Transfer,
-    /// The node stops waiting for the answer to a request that it forwarded or, as a former leader, for the outcome of
-    /// its pending entries.
-    Answer(u64),
+    /// A former leader stops waiting for the outcome of its pending entries.
+    Pending,
+    /// The node stops waiting for the answer to the request that it forwarded with this ticket.
+    Forwarded(u64),
     /// The log up to this index has been written to the node's own disk.
     Saved(Index),
 }

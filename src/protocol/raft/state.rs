@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::collections::SortedMap;
-use crate::node::{Context, Effects, NodeId, RequestIds};
+use crate::node::{Context, Effects, Ignored, NodeId, RequestId};
 
 use super::Raft;
 use super::members::membership::Membership;
@@ -85,7 +85,7 @@ impl Progress {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Origin {
     /// A client of this node.
-    Here(Request),
+    Here(LocalClient),
     /// A client of another node, which forwarded the request.
     There {
         /// The node that forwarded the request.
@@ -95,17 +95,14 @@ pub enum Origin {
     },
 }
 
-/// Where a client of this node waits for its answer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Wait {
-    /// In `pending`, at this index.
-    Entry(Index),
-    /// In `reads`. Those with the same read index and round are answered together, oldest first.
-    Read { index: Index, round: u64 },
-    /// In `handed_on`, with this ticket.
-    Forwarded(u64),
-    /// In `changing`.
-    Change,
+/// A client of this node that waits for an answer.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct LocalClient {
+    /// What it has asked for.
+    pub request: Request,
+    /// In real time, the id of that request.
+    #[serde(skip)]
+    pub id: Ignored<RequestId>,
 }
 
 /// A proposed entry whose client has not been answered yet.
@@ -189,7 +186,7 @@ pub struct State {
     /// The ticket of the most recently forwarded request.
     pub tickets: u64,
     /// Requests forwarded to the leader and not yet answered, by ticket.
-    pub handed_on: SortedMap<u64, Request>,
+    pub forwarded: SortedMap<u64, LocalClient>,
     /// The target of the leadership transfer in progress.
     pub transfer: Option<NodeId>,
     /// Whether the node ignores elections because it recently heard from a leader or, as leader, from a majority.
@@ -202,9 +199,6 @@ pub struct State {
     pub(crate) catching_up: SortedMap<NodeId, CatchUp>,
     /// With the rule `reuse_read_id`: the round that first confirmed each forwarded read, by node and ticket.
     pub(crate) read_rounds: SortedMap<(NodeId, u64), u64>,
-    /// In real time: the ids of the requests that this node's clients wait for.
-    #[serde(skip)]
-    pub(crate) request_ids: RequestIds<Wait>,
 }
 
 impl State {
@@ -242,14 +236,13 @@ impl State {
             reads: Vec::new(),
             lease_over: 0,
             tickets: disk.tickets.max(u64::from(ctx.disk_generation) * TICKETS_PER_DISK),
-            handed_on: SortedMap::new(),
+            forwarded: SortedMap::new(),
             transfer: None,
             is_sticky: false,
             incoming: None,
             changing: None,
             catching_up: SortedMap::new(),
             read_rounds: SortedMap::new(),
-            request_ids: RequestIds::default(),
         }
     }
 

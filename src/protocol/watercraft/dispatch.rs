@@ -32,6 +32,10 @@ pub fn handle_message(
         out.note(Note::Unheard(from));
         return;
     }
+    if !message.has_valid_ids() {
+        out.note(Note::MakesNoSense(from));
+        return;
+    }
     let has_versions = ctx.rules.has_versions();
     match message {
         Message::New => handle_new(state, from, over, out),

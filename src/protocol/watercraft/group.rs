@@ -1,17 +1,17 @@
-//! WaterCraft as `joinGroup` runs it. Every step is [`WaterCraft`]'s. This adapter only saves the register, for which
-//! the released disk has no room, reports the keys that have changed, and reads requests with any text in them.
+//! WaterCraft as `joinGroup` runs it. Every step is [`WaterCraft`]'s. This adapter only saves the register, which
+//! a simulated node does not, reports the keys that have changed, and reads requests with any text in them.
 
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::message::{Addresses, Register, Request, Timer, Update, WholeCopy};
+use crate::message::{Message, Register, Request, Timer, Update, WholeCopy};
 use crate::node::{Context, Disk, Effect, Effects, Event, NodeId, Protocol, Roster};
 use crate::presentation::script;
-use crate::released::{self, Message};
 use crate::users::held::Held;
+use crate::versions::texts;
 use crate::view::{Column, Exhibit, RequestForm};
-use crate::{Params, Rules, State, WaterCraft};
+use crate::{Durable, Params, Rules, State, WaterCraft};
 
 /// A peer of a group. Each start needs a `disk_generation` of its own, because the address book is not saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -31,25 +31,25 @@ pub struct SavedUpdate(Arc<Register>);
 
 impl From<Saved> for Arc<Register> {
     fn from(saved: Saved) -> Self {
-        released::write_copy(&WholeCopy::of(&saved.0))
+        texts::write_copy(&WholeCopy::of(&saved.0))
     }
 }
 
 impl TryFrom<Arc<Register>> for Saved {
     type Error = &'static str;
 
-    fn try_from(texts: Arc<Register>) -> Result<Self, Self::Error> {
-        released::read_copy(texts).with_versions().map(Self).ok_or(DAMAGED)
+    fn try_from(entries: Arc<Register>) -> Result<Self, Self::Error> {
+        texts::read_copy(entries).with_versions().map(Self).ok_or(DAMAGED)
     }
 }
 
 impl TryFrom<Arc<Register>> for SavedUpdate {
     type Error = &'static str;
 
-    fn try_from(texts: Arc<Register>) -> Result<Self, Self::Error> {
-        match released::read_update(Arc::clone(&texts)) {
+    fn try_from(entries: Arc<Register>) -> Result<Self, Self::Error> {
+        match texts::read_update(Arc::clone(&entries)) {
             Update::Whole(copy) if copy.with_versions().is_none() => Err(DAMAGED),
-            _ => Ok(Self(texts)),
+            _ => Ok(Self(entries)),
         }
     }
 }
@@ -58,7 +58,7 @@ impl Disk for Saved {
     type Write = SavedUpdate;
 
     fn apply(&mut self, write: SavedUpdate) {
-        match released::read_update(write.0) {
+        match texts::read_update(write.0) {
             Update::Applied { change, .. } => _ = self.0.apply(&change),
             Update::Whole(copy) => {
                 if let Some(held) = copy.with_versions() {
@@ -93,7 +93,7 @@ impl Protocol for Group {
 
     fn start(ctx: &Context<Self>, disk: &Saved, out: &mut Effects<Self>) -> State {
         let mut effects = Effects::new();
-        let mut state = WaterCraft::start(&inner(ctx), &Addresses::default(), &mut effects);
+        let mut state = WaterCraft::start(&inner(ctx), &Durable::default(), &mut effects);
         state.register = disk.0.clone();
         // An empty update reports the values, and has the store written before the peer counts as started.
         state.client.journal = Some(vec![Update::Whole(WholeCopy::Plain(Arc::default()))]);
@@ -121,7 +121,7 @@ fn inner(ctx: &Context<Group>) -> Context<WaterCraft> {
 
 fn finish(state: &mut State, effects: Effects<WaterCraft>, out: &mut Effects<Group>) {
     for update in state.client.journal.replace(Vec::new()).unwrap_or_default() {
-        let write = SavedUpdate(released::write_update(&update));
+        let write = SavedUpdate(texts::write_update(&update));
         out.apply(match update {
             Update::Applied { change, .. } => {
                 let value = state.register.get(&change.key).cloned();
@@ -138,7 +138,7 @@ fn finish(state: &mut State, effects: Effects<WaterCraft>, out: &mut Effects<Gro
             Effect::Disconnect { peer, over } => out.disconnect(peer, over),
             Effect::SetTimer { timer, after } => out.set_timer(timer, after),
             Effect::CancelTimer(timer) => out.cancel_timer(timer),
-            Effect::Reply { request, answer } => out.reply(request, answer),
+            Effect::Reply { request, answer, .. } => out.reply(request, answer),
             Effect::Save(_) | Effect::Apply(()) | Effect::Note(_) => {}
         }
     }

@@ -55,8 +55,8 @@
 //! # Layout
 //!
 //! This module dispatches events, and `dispatch` the messages among them. All changes to the peer table and the host go
-//! through `peers::members`. Handlers record their decisions as notes. `released` converts the handlers' messages and
-//! writes to and from the public types. `group` adapts the protocol for `joinGroup`, and `presentation` has the tables,
+//! through `peers::members`. Handlers record their decisions as notes. `wire` has the bytes of a message over
+//! sockets. `group` adapts the protocol for `joinGroup`, and `presentation` has the tables,
 //! the sentences and the words of scripts.
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
@@ -64,8 +64,7 @@
 use consensus_lab_api::{collections, node, view};
 
 mod addresses;
-#[cfg(any(test, not(clippy)))]
-mod compat;
+mod disk;
 mod dispatch;
 mod group;
 mod hosts;
@@ -75,12 +74,12 @@ mod params;
 mod peers;
 mod presentation;
 mod properties;
-mod released;
 mod rules;
 mod state;
 mod tick;
 mod users;
 mod versions;
+mod wire;
 
 #[cfg(test)]
 mod tests;
@@ -88,22 +87,18 @@ mod tests;
 use crate::node::{Context, Effects, Event, Importance, KeyFields, Observation, Property, Protocol, Sometimes};
 use consensus_lab_api::registry::Registration;
 
-pub use message::{Request, Timer, Write};
+pub use disk::{Durable, Write};
+pub use message::{Message, Request, Timer};
 pub use params::{HostPolicy, Params};
-pub use released::Message;
 pub use rules::{Rules, Switches};
 pub use state::{Role, State};
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 use addresses::address::Address;
 use addresses::{address_book, redial};
 #[doc(hidden)]
 pub use group::Group;
 #[doc(hidden)]
-pub use message::{Addresses, User};
+pub use message::User;
 #[doc(hidden)]
 pub use note::Note;
 use peers::{connect, members};
@@ -120,7 +115,7 @@ pub struct WaterCraft;
 
 impl Protocol for WaterCraft {
     type State = State;
-    type Durable = Addresses;
+    type Durable = Durable;
     type Message = Message;
     type Timer = Timer;
     type Request = Request;
@@ -130,12 +125,12 @@ impl Protocol for WaterCraft {
     type Note = Note;
     type Observer = Met;
 
-    fn start(ctx: &Context<Self>, disk: &Addresses, out: &mut Effects<Self>) -> State {
+    fn start(ctx: &Context<Self>, disk: &Durable, out: &mut Effects<Self>) -> State {
         let contact = ctx.contact.filter(|contact| *contact != ctx.me && members::exists(ctx, *contact));
         let mut state = State::new(ctx, ctx.rules.begins(contact.is_some()));
-        let remembered = disk.0.iter().filter(|node| **node != ctx.me && members::exists(ctx, **node));
+        let remembered = disk.addresses.iter().filter(|node| **node != ctx.me && members::exists(ctx, **node));
         remembered.for_each(|node| state.addresses.insert(*node, Address::default()));
-        if ctx.rules.has_versions() && !disk.0.is_empty() {
+        if ctx.rules.has_versions() && !disk.is_empty() {
             state.client.boot = Boot::Restarted;
         }
         state.client.starts = Starts::read(disk);
@@ -161,7 +156,7 @@ impl Protocol for WaterCraft {
         }
         match event {
             Event::Message { from, over: Some(over), message } => {
-                dispatch::handle_message(ctx, state, (from, over), released::decode(message), out)
+                dispatch::handle_message(ctx, state, (from, over), message, out)
             }
             Event::Message { from, over: None, .. } => out.note(Note::Unheard(from)),
             Event::Connected { peer, over } => connect::handle_connected(ctx, state, peer, over, out),
@@ -171,6 +166,14 @@ impl Protocol for WaterCraft {
             Event::Request(request) => user::handle_request(ctx, state, request, out),
         }
         updates::advance(ctx, state, out);
+    }
+
+    fn encode(message: &Message) -> Option<Vec<u8>> {
+        wire::encode(message)
+    }
+
+    fn decode(bytes: &[u8]) -> Option<Message> {
+        wire::decode(bytes)
     }
 
     fn importance(note: &Note) -> Option<Importance> {

@@ -1,14 +1,13 @@
-//! WaterCraft's messages, client requests, timers and persistent state.
+//! WaterCraft's messages, client requests and timers.
 
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::collections::{SortedMap, SortedSet};
-use crate::node::{Disk, NodeId};
+use crate::collections::SortedMap;
+use crate::node::NodeId;
 
 use super::hosts::replaced::Counts;
-use super::released::RegisterReport;
 use super::users::held::Held;
 use super::users::register::is_valid;
 use super::versions::history::{Change, ChangeId};
@@ -35,8 +34,9 @@ pub struct List {
 /// The shared key-value register.
 pub type Register = SortedMap<String, String>;
 
-/// A message, as the handlers see it.
-#[derive(Debug, PartialEq, Eq)]
+/// A message between WaterCraft nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "each variant's doc describes its fields")]
 pub enum Message {
     /// A newcomer asks to be introduced.
     New,
@@ -64,8 +64,51 @@ pub enum Message {
     Replaced(Arc<Counts>),
 }
 
+impl Message {
+    /// Whether a node can have made the ids of changes in it. A whole copy is checked when it is deserialized.
+    pub(crate) fn has_valid_ids(&self) -> bool {
+        match self {
+            Self::Change(change) => change.is_valid(),
+            Self::Propose(proposal) => proposal.is_valid(),
+            Self::AskReceipt(id) | Self::Receipt(id) => id.is_valid(),
+            Self::Register(Update::Applied { change, missed, .. }) => {
+                change.is_valid() && missed.iter().all(ChangeId::is_valid)
+            }
+            _ => true,
+        }
+    }
+}
+
+/// What a ping says of the sender's register: its digest, or a member's verdict on the host's digest.
+///
+/// Both are one number, and a ping does not say which it has. So this is no enum: the receiver asks the question that
+/// fits its own role.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct RegisterReport(u64);
+
+impl RegisterReport {
+    pub(crate) fn of_digest(digest: u64) -> Self {
+        Self(digest)
+    }
+
+    pub(crate) fn of_verdict(is_in_sync: bool) -> Self {
+        Self(u64::from(!is_in_sync))
+    }
+
+    /// The sender's digest. A verdict reads as that of an empty register if the copies are in sync, and otherwise as
+    /// one that no register has.
+    pub(crate) fn digest(self) -> u64 {
+        self.0
+    }
+
+    /// Whether a member has found its copy equal to the host's.
+    pub(crate) fn is_in_sync(self) -> bool {
+        self == Self::of_verdict(true)
+    }
+}
+
 /// What brings a copy of the register up to date.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Update {
     /// A host has applied a change to the copy with the digest `base`, in which it has left the values `missed`.
     Applied {
@@ -77,11 +120,12 @@ pub enum Update {
 }
 
 /// A node's whole register.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum WholeCopy {
     /// Keys and values without versions. The receiver has to check them against the limits.
     Plain(Arc<Register>),
-    Versioned(Held),
+    /// Values with their versions.
+    Versioned(#[serde(with = "crate::versions::copy")] Held),
 }
 
 impl WholeCopy {
@@ -165,29 +209,5 @@ impl Request {
                 None
             }
         }
-    }
-}
-
-/// The persistent state: the ids in the node's address book. Ids that no node can have count its starts.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Addresses(pub SortedSet<NodeId>);
-
-/// An update to the address book.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Write {
-    /// Adds an address.
-    Remember(NodeId),
-    /// Removes an address.
-    Forget(NodeId),
-}
-
-impl Disk for Addresses {
-    type Write = Write;
-
-    fn apply(&mut self, write: Write) {
-        match write {
-            Write::Remember(node) => self.0.insert(node),
-            Write::Forget(node) => self.0.remove(&node),
-        };
     }
 }

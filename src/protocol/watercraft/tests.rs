@@ -1,6 +1,7 @@
 //! Tests of WaterCraft in the simulator, and against arbitrary events.
 
 use crate::message::{KEYS_MAX, List, Register, TEXT_CHARS_MAX};
+use crate::message::{RegisterReport, Update, WholeCopy};
 use crate::state::{INBOX_MAX, PEERS_MAX, Received};
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -295,7 +296,7 @@ fn a_register_is_accepted_only_from_the_host() {
     let mut register = Register::default();
     register.insert("x".to_owned(), "1".to_owned());
     for (from, keys) in [(peer, 0), (host, 1)] {
-        let message = Message::Register(Arc::new(register.clone()));
+        let message = Message::Register(Update::Whole(WholeCopy::Plain(Arc::new(register.clone()))));
         let event = Event::Message { from, over: run.state("c").connection(from), message };
         let (state, _) = step(&ctx, run.state("c").clone(), event);
         assert_eq!(state.register.len(), keys, "from {}", run.world.roster().name(from));
@@ -387,9 +388,9 @@ fn list() -> impl Strategy<Value = List> {
         .prop_map(|(peers, host)| List { peers: peers.into(), host })
 }
 
-fn register() -> impl Strategy<Value = Arc<Register>> {
+fn register() -> impl Strategy<Value = WholeCopy> {
     proptest::collection::btree_map("[a-c]{0,30}", "[a-c]{0,90}", 0..40)
-        .prop_map(|register| Arc::new(register.into_iter().collect()))
+        .prop_map(|register| WholeCopy::Plain(Arc::new(register.into_iter().collect())))
 }
 
 fn message() -> impl Strategy<Value = Message> {
@@ -397,13 +398,13 @@ fn message() -> impl Strategy<Value = Message> {
     prop_oneof![
         1 => Just(Message::New),
         1 => (list(), register()).prop_map(|(list, register)| Message::Intro { list, register }),
-        4 => (0..3_u64, 0..3_u64).prop_map(|(listed, register)| Message::Ping { listed, register }),
+        4 => (0..3_u64, 0..3_u64).prop_map(|(listed, digest)| Message::Ping { listed, register: RegisterReport::of_digest(digest) }),
         4 => list().prop_map(Message::Peers),
         1 => text().prop_map(|text| Message::User(User::Say(text))),
         1 => (node(), text()).prop_map(|(author, text)| Message::User(User::Said { author, text })),
         1 => text().prop_map(|text| Message::User(User::Direct(text))),
         1 => ("[a-z]{0,30}", text()).prop_map(|(key, value)| Message::Set { key, value }),
-        1 => register().prop_map(Message::Register),
+        1 => register().prop_map(|copy| Message::Register(Update::Whole(copy))),
     ]
 }
 
@@ -485,7 +486,7 @@ proptest! {
         events in proptest::collection::vec(event(), 1..80),
     ) {
         let mut ctx = context(rules, policies[0], contact);
-        let (mut state, _) = crate::node::start(&ctx, &Addresses(remembered.into_iter().collect()));
+        let (mut state, _) = crate::node::start(&ctx, &crate::Durable { addresses: remembered.into_iter().collect(), starts: 0 });
         assert_invariants(&ctx, &state);
         let half = events.len() / 2;
         for (place, event) in events.into_iter().enumerate() {

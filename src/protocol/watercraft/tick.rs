@@ -5,12 +5,12 @@ use crate::node::{Connection, Context, Effects, NodeId};
 use super::WaterCraft;
 use super::addresses::redial::{redial, redial_former_peers};
 use super::hosts::unreached_host::replace_unreachable_host;
+use super::message::RegisterReport;
 use super::message::{Message, Timer};
 use super::note::Note;
 use super::peers::members::{
     Acquaintance, broadcast, disconnect_and_remove, ping, remove, reset_ping_timeout, send_over, settle,
 };
-use super::released::RegisterReport;
 use super::state::{Previously, Role, State};
 use super::users::{pending, register};
 use super::versions::{client, updates};

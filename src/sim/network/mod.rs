@@ -4,8 +4,6 @@
 //! links, then asks which messages are due and whether each is delivered or lost.
 
 mod arrival;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod connections;
 mod envelope;
 mod links;
@@ -28,10 +26,6 @@ pub use options::{DELAY_MS_MAX, Options, read_percent, write_percent};
 pub use overrides::LinkOverrides;
 pub use rng::SimRng;
 pub use trap::{MessageKind, NodeFilter, TRAPS_MAX, Trap, Treatment};
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 /// Maximum number of messages in flight. Further messages, including duplicates, are lost.
 ///

@@ -3,9 +3,6 @@
 use crate::model::Model;
 use crate::world::{Action, World};
 
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use crate::world::mending;
 pub use crate::world::{Chaos, Faults, Weights, next_repair};
 
 /// A pending event.

@@ -6,8 +6,6 @@
 
 mod branch;
 mod compare;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod cursor;
 mod key;
 mod observation_log;
@@ -32,10 +30,6 @@ pub use observation_log::LoggedObservation;
 pub use observed::{PropertyStatus, observe};
 pub use position::{BRANCHES_MAX, FRAMES_MAX, NAME_CHARS_MAX, Position, TimelineError};
 pub use replay::{Read, ReplayWithout};
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 /// Maximum number of cached waypoints.
 const WAYPOINTS_MAX: usize = 4;

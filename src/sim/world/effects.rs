@@ -127,7 +127,7 @@ impl<P: Model> World<P> {
             Effect::SetTimer { timer, after } => self.set_timer(node, timer, after),
             Effect::CancelTimer(timer) => self.cancel_timer(node, &timer),
             Effect::Save(write) => self.save(node, vec![write]),
-            Effect::Reply { request, answer } => step.replies.push((request, answer)),
+            Effect::Reply { request, answer, .. } => step.replies.push((request, answer)),
             Effect::Note(note) => step.notes.push(note),
             // Simulated nodes have no external state machine.
             Effect::Apply(_) => {}

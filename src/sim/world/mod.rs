@@ -5,10 +5,9 @@
 //! the node can run in a worker.
 
 mod action;
-#[cfg(any(test, not(clippy)))]
-mod compat;
 mod deadline;
 mod disk;
+mod drawn_rules;
 mod effects;
 mod fault_model;
 mod fault_weights;
@@ -48,10 +47,6 @@ pub use random_faults::{Faults, next_repair};
 #[doc(hidden)]
 pub use recording::{Record, RecordedInput, Recording};
 pub use repeat::{REPEATS_MAX, REPETITIONS_MAX, ReadRepeated, Repeat};
-
-#[doc(hidden)]
-#[cfg(any(test, not(clippy)))]
-pub use compat::*;
 
 /// Maximum duration of random fault injection: one year, the maximum length of a run.
 pub const CHAOS_MS_MAX: u64 = 365 * 24 * 60 * 60 * 1_000;

@@ -1,5 +1,6 @@
 //! Seeded random fault injection, and the repairs that undo the faults afterwards.
 
+use super::drawn_rules::is_drawn;
 use super::fault_weights::Chaos;
 use super::{Action, CLOCK_NOMINAL, CrashCause, LOST_WRITES_MAX, Machine, Overrides, Status, World};
 use crate::model::Model;
@@ -173,7 +174,8 @@ impl Faults {
                 Action::Link { links: vec![link], settings: if is_repair { Vec::new() } else { settings } }
             }
             _ => {
-                let rules = || (0..P::rule_count(world.rules())).filter(|rule| !P::is_added_rule(world.rules(), *rule));
+                let rules =
+                    || (0..P::rule_count(world.rules())).filter(|rule| is_drawn(P::rule_name(world.rules(), *rule)));
                 let rule = rules().nth(self.place(rules().count())?)?;
                 Action::Switch { rule, on: !P::is_on(world.rules(), rule) }
             }

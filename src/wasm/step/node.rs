@@ -7,14 +7,14 @@ use consensus_lab_api::checksum::Checksum;
 use consensus_lab_api::info::ProtocolInfo;
 use consensus_lab_api::loaded::FAILURE_NOTE_KIND;
 use consensus_lab_api::node::{
-    self, AnswerKind, Connection, Context, Delay, Disk, Effect, Effects, Event, NodeId, RequestId, Roster,
+    self, AnswerKind, Connection, Context, Delay, Disk, DiskRecord, Effect, Effects, Event, NodeId, RequestId, Roster,
 };
 use consensus_lab_api::view::{Content, Exhibit, NodeView, Obstacle};
 use consensus_lab_engine::scenario::LINE_BYTES_MAX;
 
 use super::output::Output;
 use super::settings::{self, PluginInfo, member, position};
-use super::wire::{Cell, Config, DiskRecord, Input, from_json, to_json};
+use super::wire::{Cell, Config, Input, from_json, to_json};
 
 /// A node of any protocol. `export_step!` documents the methods.
 pub trait Node {
@@ -85,10 +85,7 @@ pub fn start<P: Exhibit>(config: &str, plugin: PluginInfo<'_>) -> Result<Stepped
     ctx.may_send_ids = true;
     let mut disk = P::Durable::default();
     for (index, record) in config.disk.iter().enumerate() {
-        match from_json(&format!("Record {} of the disk", index + 1), record)? {
-            DiskRecord::Snapshot(whole) => disk = whole,
-            DiskRecord::Write(write) => disk.apply(write),
-        }
+        disk.restore(from_json(&format!("Record {} of the disk", index + 1), record)?, ctx.me);
     }
     let (state, effects) = node::start(&ctx, &disk);
     let mut node = Typed {
@@ -241,19 +238,13 @@ impl<P: Exhibit> Typed<P> {
         let mut output = Output::new();
         let mut failure = None;
         let own_id = if P::keeps_request_ids(&self.state) { self.ctx.request_id } else { RequestId::NONE };
-        let mut reply_ids = effects.take_reply_ids();
-        for (position, effect) in effects.iter().enumerate() {
+        for effect in effects.iter() {
             if let (Effect::Note(note), Some(_)) = (effect, &self.plugin)
                 && P::note_kind(note) == FAILURE_NOTE_KIND
             {
                 failure = Some(("plugin", P::explain(note, self.ctx.me, &roster)));
             }
-            let reply_id = match reply_ids.take(&position) {
-                RequestId::NONE => own_id,
-                RequestId::UNKNOWN => RequestId::NONE,
-                id => id,
-            };
-            self.describe(effect, reply_id, &roster, &mut output);
+            self.describe(effect, own_id, &roster, &mut output);
         }
         if own_id != RequestId::NONE {
             output.word("requestId").number(own_id.0);
@@ -286,7 +277,7 @@ impl<P: Exhibit> Typed<P> {
     }
 
     /// Leaves out an effect that asks nothing of the caller: the peer does not exist, or the timer is idle or not set.
-    fn describe(&mut self, effect: &Effect<P>, reply_id: RequestId, roster: &Roster, output: &mut Output) {
+    fn describe(&mut self, effect: &Effect<P>, own_id: RequestId, roster: &Roster, output: &mut Output) {
         let exists = |node: &NodeId| node.index() < roster.len();
         match effect {
             Effect::Send { to, over, message } if exists(to) => {
@@ -318,7 +309,12 @@ impl<P: Exhibit> Typed<P> {
             Effect::Save(write) => {
                 output.word("save").json(&DiskRecord::<(), _>::Write(write));
             }
-            Effect::Reply { request, answer } => {
+            Effect::Reply { request, answer, id } => {
+                let reply_id = match id.0 {
+                    RequestId::NONE => own_id,
+                    RequestId::UNKNOWN => RequestId::NONE,
+                    id => id,
+                };
                 let status = match answer.kind() {
                     AnswerKind::Done => "done",
                     AnswerKind::Failed => "failed",
@@ -365,7 +361,7 @@ fn describe_timer(output: &mut Output, name: &str, after: Option<Delay>) {
 fn as_simulated<P: Exhibit>(effects: Effects<P>) -> Effects<P> {
     let mut simulated = Effects::new();
     for mut effect in effects {
-        if let Effect::Reply { request, answer } = &mut effect {
+        if let Effect::Reply { request, answer, .. } = &mut effect {
             P::shorten_reply(request, answer);
         }
         simulated.push(effect);

@@ -16,7 +16,7 @@ pub struct Config {
     pub contact: Option<String>,
     pub rules: Vec<(String, bool)>,
     pub params: Vec<(String, String)>,
-    /// [`DiskRecord`]s, oldest first.
+    /// The JSON of `DiskRecord`s, oldest first.
     pub disk: Vec<String>,
     pub disk_generation: u32,
     pub now_ms: u64,
@@ -29,14 +29,6 @@ pub struct Config {
     /// Whether a request may be longer than a script's line. The protocol then has limits of its own.
     #[serde(default)]
     pub has_long_requests: bool,
-}
-
-/// Users store these, so the JSON of a protocol's disk and writes is a stored format.
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum DiskRecord<D, W> {
-    Snapshot(D),
-    Write(W),
 }
 
 /// An event. The fields that its kind does not have are empty.

@@ -171,8 +171,8 @@ fn is_answer(answer: Option<&Answer>, relation: Operator, values: &[String]) -> 
     let text = match answer {
         None => String::new(),
         Some(Answer::Done(result)) => result.clone(),
-        Some(Answer::Refused(_)) if relation == Operator::Is && values == ["refused"] => return true,
-        Some(Answer::Refused(why)) => format!("refused: {why}"),
+        Some(Answer::Failed(_)) if relation == Operator::Is && values == ["refused"] => return true,
+        Some(Answer::Failed(why)) => format!("refused: {why}"),
     };
     let words: Vec<&str> = text.split(' ').filter(|word| !word.is_empty()).collect();
     match relation {

@@ -21,7 +21,7 @@ import { UndoLog } from './undo-log.js';
 
 const MODE = { hasChecksums: false, hasNotes: true, isInPlace: true, hasLongRequests: true };
 /** These messages never change the host or the peers. */
-const OF_VALUES = /^\{"(Set|Register)"/;
+const OF_VALUES = /^\{"(Set|Change|Propose|AskReceipt|Receipt|Register)"/;
 const PING = /^\{"Ping"/;
 /** After anything but a ping, a host pings at every tick for this long, because the protocol advances with its pings. */
 const ACTIVE_MS = 1000;

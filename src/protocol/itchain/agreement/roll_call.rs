@@ -4,8 +4,6 @@
 //! Nothing here is needed for safety: a change is a block like any other, so a wrong guess costs two blocks. The timer
 //! runs only while a change is in sight, and an idle network stays silent.
 
-use std::hash::{Hash, Hasher};
-
 use serde::{Deserialize, Serialize};
 
 use crate::ItChain;
@@ -38,7 +36,7 @@ const FIRST_POLLED_CALL: u8 = 4;
 const SILENT_MISSES: u8 = 2;
 
 /// What a node knows of its peers' attendance.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RollCall {
     /// The blocks and polls that each peer has missed since its last message.
     misses: SortedMap<NodeId, u8>,
@@ -46,18 +44,7 @@ pub struct RollCall {
     absences: SortedMap<NodeId, u8>,
     is_scheduled: bool,
     /// At a leader: the newcomers that vote for its blocks, but whose votes arrive after it has proposed the next one.
-    #[serde(default)]
     late_voters: SortedSet<NodeId>,
-}
-
-// Without late voters they add nothing to the hash, so older recordings keep their checksums.
-impl Hash for RollCall {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        (&self.misses, &self.absences, self.is_scheduled).hash(hasher);
-        if !self.late_voters.is_empty() {
-            self.late_voters.hash(hasher);
-        }
-    }
 }
 
 fn applies(ctx: &Context<ItChain>) -> bool {

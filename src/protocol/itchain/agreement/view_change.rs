@@ -325,7 +325,7 @@ fn vote_in_new_term(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>
 }
 
 fn vote_for_next(ctx: &Context<ItChain>, state: &mut State, (term, next): (Term, NodeId), bus: &mut Bus<'_>) {
-    bus.publish(Topic::LeaderVote(Ballot { term, voted_for: Some(next) }));
+    bus.publish(Topic::LeaderVote(Ballot::new(term, Some(next))));
     state.consensus.in_vain = state.consensus.in_vain.saturating_add(1);
     bus.note(Note::VotesForNext { next, term });
     send_view_change(ctx, state, (term, next), bus);
@@ -348,7 +348,7 @@ fn lead_if_chosen(ctx: &Context<ItChain>, state: &mut State, term: Term, bus: &m
     // A vote cast in this step is still queued on the bus and has not reached the ballot yet.
     let has_just_voted =
         state.consensus.given_up.get(&ctx.me).is_some_and(|vote| is_for_me(&vote)) && state.peers.ballot.term < term;
-    let has_voted_so = has_just_voted || state.peers.ballot == Ballot { term, voted_for: Some(ctx.me) };
+    let has_voted_so = has_just_voted || state.peers.ballot == Ballot::new(term, Some(ctx.me));
     if !has_voted_so || !membership::may_lead(ctx, state, term) || !is_quorum(ctx, state, &|vote| is_for_me(&vote)) {
         return;
     }

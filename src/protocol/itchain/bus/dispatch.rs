@@ -81,6 +81,8 @@ fn receiver_of(message: &Message) -> &'static [Component] {
         | Message::VoteLeader { .. }
         | Message::UpdateLeader(_) => &[Component::Peer],
         Message::Transactions(_) => &[Component::TxPool],
+        // It reaches the bus only at a node that does not compare founders.
+        Message::Founders(_) => &[Component::Gateway],
         Message::Propose(_) | Message::Vote { .. } | Message::ViewChange(_) => &[Component::Consensus],
         Message::Standing { .. } => &[Component::Peer, Component::Blockchain, Component::Consensus],
         Message::RequestHeight | Message::Height(_) | Message::RequestBlock(_) | Message::Block { .. } => {
@@ -106,6 +108,7 @@ fn consume(component: Component, ctx: &Context<ItChain>, state: &mut State, topi
         (Component::Peer, Topic::LeaderVote(ballot)) => election::record_view_change_vote(ctx, state, *ballot, bus),
         (Component::Peer, Topic::LeaderElected(leader)) => election::install(ctx, state, *leader, bus),
         (Component::Peer, Topic::NetworkJoin(through)) => peer::join(state, *through, bus),
+        (Component::Gateway, Topic::MessageReceive { from, .. }) => bus.note(Note::IgnoresFounders(*from)),
         (Component::Peer, Topic::MessageReceive { from, message }) => peer::receive(ctx, state, *from, message, bus),
         (Component::TxPool, Topic::TransactionCreate { request, call }) => {
             txpool::create(ctx, state, request, call, bus);

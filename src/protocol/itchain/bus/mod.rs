@@ -8,7 +8,7 @@ use crate::node::{Connection, Delay, Effects, NodeId};
 
 use super::ItChain;
 use super::ledger::disk::Write;
-use super::ledger::network::{Greeting, NetworkWrite};
+use super::ledger::network::Greeting;
 use super::message::{Message, Timer};
 use super::note::Note;
 use super::rules::Rules;
@@ -65,24 +65,19 @@ impl<'a> Bus<'a> {
         }
     }
 
-    /// Persists a change of the node's network.
-    pub fn save_network(&mut self, write: &NetworkWrite) {
-        self.out.save(write.to_write());
-    }
-
     /// Sends a greeting. It bypasses the gateway, which holds messages back until a connection is trusted.
-    pub fn greet(&mut self, peer: NodeId, over: Connection, greeting: &Greeting) {
-        self.out.send_over(peer, over, greeting.to_message());
+    pub fn greet(&mut self, peer: NodeId, over: Connection, greeting: Greeting) {
+        self.out.send_over(peer, over, Message::Founders(Box::new(greeting)));
     }
 
     /// Starts or restarts a timer.
     pub fn set_timer(&mut self, timer: Timer, after: Delay) {
-        self.out.set_timer(timer.into(), after);
+        self.out.set_timer(timer, after);
     }
 
     /// Cancels a timer.
     pub fn cancel_timer(&mut self, timer: Timer) {
-        self.out.cancel_timer(timer.into());
+        self.out.cancel_timer(timer);
     }
 
     /// Emits a note.

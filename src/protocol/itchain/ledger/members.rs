@@ -3,7 +3,6 @@
 //! A network starts with its founders. After that only a stored block changes the members, so nodes at the same height
 //! agree on them.
 
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -13,10 +12,10 @@ use crate::node::NodeId;
 
 use super::block::Block;
 use super::network::Founders;
-use super::transaction::Transaction;
+use super::transaction::{Call, Transaction, TransactionId};
 
 /// The nodes that decide on the next block.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Members {
     /// How many blocks have changed the members.
     pub epoch: u64,
@@ -41,15 +40,6 @@ impl Members {
     }
 }
 
-impl Hash for Members {
-    /// The founders are configuration. Leaving them out keeps the checksums of recordings without members valid.
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        if self.epoch > 0 {
-            (self.epoch, &self.nodes).hash(hasher);
-        }
-    }
-}
-
 /// A change of members, which is the last transaction of its block. It repeats the old members for the newcomers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Change {
@@ -67,4 +57,49 @@ impl Change {
 /// Whether a block has a client's transaction, and not only a change of members.
 pub fn has_transactions(block: &Block) -> bool {
     block.transactions.iter().any(Transaction::is_of_client)
+}
+
+// A block's seal covers these calls, so their texts must not change. Their names have a space, so that no `tx` request
+// can make them.
+const CHANGE: &str = "change members";
+const REMOVE: &str = "remove member";
+
+impl Change {
+    /// The transaction that begins `epoch`. With one character for each node id, the largest network fits into a call.
+    pub fn to_transaction(&self, epoch: u64) -> Transaction {
+        let last = self.old.iter().chain(self.new.iter()).map(|node| node.0).max().unwrap_or(0);
+        let mark = |node| match (self.old.contains(&node), self.new.contains(&node)) {
+            (true, true) => '=',
+            (true, false) => '-',
+            (false, true) => '+',
+            (false, false) => '.',
+        };
+        let marks: String = (0..=last).map(NodeId).map(mark).collect();
+        Transaction {
+            id: TransactionId { publisher: TransactionId::NETWORK, serial: epoch },
+            call: Call::new(CHANGE, &[&marks]),
+        }
+    }
+
+    pub fn from_transaction(transaction: &Transaction) -> Option<Self> {
+        let marks =
+            transaction.call.arguments.first().filter(|_| transaction.id.publisher == TransactionId::NETWORK)?;
+        let marked = |sign: char| {
+            let nodes = (0..TransactionId::NETWORK.0).map(NodeId).zip(marks.chars());
+            nodes.filter(|(_, mark)| *mark == '=' || *mark == sign).map(|(node, _)| node).collect()
+        };
+        Some(Self { old: marked('-'), new: marked('+') })
+    }
+}
+
+impl Call {
+    /// The call that asks for a member's removal.
+    pub(crate) fn removal_of(node: NodeId) -> Self {
+        Self::new(REMOVE, &[&node.0.to_string()])
+    }
+
+    /// The member whose removal this call asks for.
+    pub(crate) fn removed_member(&self) -> Option<NodeId> {
+        self.arguments.first().filter(|_| &*self.function == REMOVE)?.parse().ok().map(NodeId)
+    }
 }

@@ -9,5 +9,6 @@ pub mod ivm;
 pub mod members;
 pub mod network;
 pub mod seal;
+pub mod stored;
 pub mod transaction;
 pub mod txpool;

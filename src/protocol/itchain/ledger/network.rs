@@ -41,7 +41,7 @@ impl Summary {
 }
 
 /// The message `Founders`, with which a node names its network.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Greeting {
     pub network: Summary,
     /// Whether the sender wants the receiver's greeting.
@@ -56,15 +56,12 @@ pub struct Departure {
     pub term: Term,
 }
 
-/// A disk write about the node's networks.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum NetworkWrite {
-    /// This node, which is not a configured founder, has started a network of its own.
-    Founded(NodeId),
-    Joined(Summary),
-    /// The node leaves its `index`th network. This also drops the chain and the votes.
-    Left {
-        index: usize,
-        departure: Departure,
-    },
+impl Departure {
+    /// Adds it to a list with one entry for each network.
+    pub fn record_in(self, left: &mut Vec<Self>) {
+        match left.iter_mut().find(|known| known.founders == self.founders) {
+            Some(known) => *known = self,
+            None => left.push(self),
+        }
+    }
 }

@@ -93,6 +93,23 @@ impl Transaction {
     }
 }
 
+impl TransactionId {
+    /// The publisher of a change of members, which no node has. It is part of a block's seal.
+    pub(crate) const NETWORK: NodeId = NodeId(u16::MAX);
+
+    /// `None` for a change of members, which no node publishes.
+    pub(crate) fn publishing_node(self) -> Option<NodeId> {
+        (self.publisher != Self::NETWORK).then_some(self.publisher)
+    }
+}
+
+impl Transaction {
+    /// Whether a node has published it for a client. No pool accepts any other.
+    pub(crate) fn is_of_client(&self) -> bool {
+        self.id.publishing_node().is_some()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

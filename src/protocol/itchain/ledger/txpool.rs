@@ -247,7 +247,7 @@ mod tests {
         assert_eq!(bench.state.txpool.pool.len(), POOL_MAX);
         let more = transaction(2, 1);
         assert_eq!(bench.ignores(2, Message::Transactions(Arc::from([more.clone()]))), Note::PoolIsFull(more.id));
-        let refused = crate::node::Answer::Refused(answers::POOL_IS_FULL.to_owned());
+        let refused = crate::node::Answer::Failed(answers::POOL_IS_FULL.to_owned());
         assert_eq!(bench.ask("tx initA"), Some(refused));
     }
 

@@ -48,7 +48,7 @@ pub fn leader_deleted(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'
 pub fn begin(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     state.peers.phase = Phase::Ticking;
     if !ctx.rules.has_terms() {
-        state.peers.ballot.voted_for = None;
+        state.peers.ballot = Ballot::new(state.peers.ballot.term, None);
     }
     bus.note(Note::BeginsElection);
     wait(ctx, state, bus);
@@ -119,14 +119,14 @@ pub fn request_vote(ctx: &Context<ItChain>, state: &mut State, from: NodeId, ter
         return;
     }
     if ctx.rules.is_newer(term, peers.ballot.term) {
-        peers.ballot = Ballot { term, voted_for: None };
+        peers.ballot = Ballot::new(term, None);
         peers.phase = Phase::Ticking;
     }
-    if !ctx.rules.may_vote_for(peers.ballot.voted_for, from) {
+    if !ctx.rules.may_vote_for(peers.ballot, from) {
         bus.note(Note::HasVoted { from, voted_for: peers.ballot.voted_for });
         return;
     }
-    peers.ballot.voted_for = Some(from);
+    peers.ballot = Ballot::new(peers.ballot.term, Some(from));
     bus.note(Note::VotesFor { candidate: from, term });
     save_ballot(ctx, state, bus);
     bus.deliver(from, Message::VoteLeader { term });
@@ -260,7 +260,7 @@ pub fn follow(ctx: &Context<ItChain>, state: &mut State, leader: Leader, bus: &m
     if peers.leader != Some(leader) {
         peers.leader = Some(leader);
         if leader.term > peers.ballot.term {
-            peers.ballot = Ballot { term: leader.term, voted_for: None };
+            peers.ballot = Ballot::new(leader.term, None);
             save_ballot(ctx, state, bus);
         }
         bus.note(if leader.node == ctx.me { Note::Leads(leader.term) } else { Note::Follows(leader) });
@@ -301,7 +301,7 @@ fn become_candidate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>
     }
     let peers = &mut state.peers;
     peers.phase = Phase::Candidate;
-    peers.ballot = Ballot { term, voted_for: ctx.rules.own_vote(ctx.me) };
+    peers.ballot = Ballot::new(term, ctx.rules.own_vote(ctx.me));
     if ctx.rules.counts_anew() {
         peers.votes.clear();
         peers.votes_counted = 0;
@@ -353,7 +353,7 @@ mod tests {
         let mut bench = Bench::leader(nodes, off);
         let lost = Leader { term: 2, node: NodeId(nodes - 1) };
         bench.state.peers.leader = Some(lost);
-        bench.state.peers.ballot = Ballot { term: lost.term, voted_for: None };
+        bench.state.peers.ballot = Ballot::new(lost.term, None);
         bench.disconnect(nodes - 1);
         bench
     }
@@ -377,7 +377,7 @@ mod tests {
         assert_eq!(sent(&bench.receive(1, request.clone())), [(1, Message::VoteLeader { term: 3 })]);
         assert_eq!(bench.state, voted, "a duplicate request changes nothing");
         assert_eq!(bench.ignores(2, request), Note::HasVoted { from: NodeId(2), voted_for: Some(NodeId(1)) });
-        assert_eq!(bench.disk.ballot, Ballot { term: 3, voted_for: Some(NodeId(1)) });
+        assert_eq!(bench.disk.ballot, Ballot::new(3, Some(NodeId(1))));
     }
 
     #[test]

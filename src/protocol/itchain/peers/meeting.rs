@@ -17,7 +17,7 @@ use crate::collections::{SortedMap, SortedSet};
 use crate::ledger::contracts::WorldState;
 use crate::ledger::disk::{Ballot, Durable, Write};
 use crate::ledger::members::{Members, has_transactions};
-use crate::ledger::network::{Departure, Greeting, NetworkWrite, Summary};
+use crate::ledger::network::{Departure, Greeting, Summary};
 use crate::message::{Message, StateId, Timer};
 use crate::node::{Connection, Context, Delay, NodeId};
 use crate::note::Note;
@@ -46,7 +46,7 @@ pub struct Networks {
 
 impl Networks {
     pub fn from_disk(ctx: &Context<ItChain>, disk: &Durable) -> Self {
-        Self { are_compared: applies(ctx), joined: disk.joined_network(), left: disk.departures(), ..Self::default() }
+        Self { are_compared: applies(ctx), joined: disk.joined.clone(), left: disk.left.clone(), ..Self::default() }
     }
 }
 
@@ -135,7 +135,7 @@ fn summary(state: &State) -> Summary {
 }
 
 fn greet(state: &State, (peer, over): Channel, is_asking: bool, bus: &mut Bus<'_>) {
-    bus.greet(peer, over, &Greeting { network: summary(state), is_asking });
+    bus.greet(peer, over, Greeting { network: summary(state), is_asking });
 }
 
 fn greet_later(ctx: &Context<ItChain>, peer: NodeId, bus: &mut Bus<'_>) {
@@ -228,13 +228,8 @@ fn leave(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
         height: voted.max(earlier),
         term: state.peers.ballot.term,
     };
-    let left = &mut state.gateway.networks.left;
-    let index = left.iter().position(|known| known.founders == departure.founders).unwrap_or(left.len());
-    bus.save_network(&NetworkWrite::Left { index, departure: departure.clone() });
-    match left.get_mut(index) {
-        Some(known) => *known = departure,
-        None => left.push(departure),
-    }
+    bus.out().save(Write::Left(departure.clone()));
+    departure.record_in(&mut state.gateway.networks.left);
     for timer in [Timer::Election, Timer::ElectionLimit, Timer::View, Timer::Sync, Timer::Standing, Timer::RollCall] {
         bus.cancel_timer(timer);
     }
@@ -254,7 +249,7 @@ fn join(ctx: &Context<ItChain>, state: &mut State, network: Summary, bus: &mut B
         bus.out().save(Write::Ballot(state.peers.ballot));
         election::begin(ctx, state, bus);
     }
-    bus.save_network(&NetworkWrite::Joined(network.clone()));
+    bus.out().save(Write::Joined(Box::new(network.clone())));
     state.gateway.networks.joined = Some(network);
 }
 

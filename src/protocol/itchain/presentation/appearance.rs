@@ -88,7 +88,11 @@ pub fn message_style(message: &Message) -> MessageStyle {
         Message::Vote { id, .. } => (Request, Some(id.term)),
         Message::ViewChange(given_up) => (Request, Some(given_up.term)),
         Message::Standing { leader, .. } => (Heartbeat, leader.map(|leader| leader.term)),
-        Message::Table(_) | Message::Node(_) | Message::Transactions(_) | Message::Block { .. } => (Payload, None),
+        Message::Table(_)
+        | Message::Node(_)
+        | Message::Transactions(_)
+        | Message::Founders(_)
+        | Message::Block { .. } => (Payload, None),
         Message::PeerList(_) | Message::Height(_) => (Reply, None),
         Message::RequestPeerList
         | Message::RequestLeader

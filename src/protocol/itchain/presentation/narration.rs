@@ -66,6 +66,7 @@ pub fn importance(note: &Note) -> Importance {
         | Note::Dials(_)
         | Note::SharesFounders(_)
         | Note::AwaitsFounders(_)
+        | Note::IgnoresFounders(_)
         | Note::KeepsSecond(_)
         | Note::LosesSpare(_)
         | Note::DialsAgainLater(_)
@@ -207,13 +208,17 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::HasVoted { from, voted_for } => {
             let term = state.map_or(0, |state| state.peers.ballot.term);
             let template = match term {
+                _ if voted_for.is_none() => {
+                    "@ ~refuse to vote for $0: ~it may have voted in this term before leaving the network"
+                }
                 0 => "@ ~refuse to vote for $0: ~it ~have already voted for $1",
                 _ => "@ ~refuse to vote for $0 in term $2: ~it ~have already voted for $1",
             };
-            say(template, &[from, voted_for, &shown(&term)])
-                .plainly("@ ~refuse to vote for $0. each peer ^have one vote in an election, and @ gave it to $1")
-                .aside()
-                .label("vote refused")
+            let plainly = match voted_for {
+                Some(_) => "@ ~refuse to vote for $0. each peer ^have one vote in an election, and @ gave it to $1",
+                None => template,
+            };
+            say(template, &[from, voted_for, &shown(&term)]).plainly(plainly).aside().label("vote refused")
         }
         Note::VotesFor { candidate, term: 0 } => say("@ ~vote for $0", &[candidate]).cumulative(),
         Note::VotesFor { candidate, term } => {
@@ -326,6 +331,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::AwaitsAdmission => say("@ ~ask ~its peers for their tables: ~it ~have not been admitted yet", &[]),
         Note::ChecksPeer(peer) => say("@ ~dial $0 to check the connection", &[peer]),
 
+        Note::IgnoresFounders(peer) => say("@ ~ignore the founders that $0 names", &[peer]),
         Note::AwaitsFounders(peer) => say("@ ~wait for $0 to name the same founders", &[peer]),
         Note::SharesFounders(peer) => say("@ ~find that $0 ^belong to no other network", &[peer]),
         Note::LearnsFounders(peer) => say("@ ~learn the network’s founders from $0", &[peer]),

@@ -246,7 +246,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
             let peers = node.names(node.disk.peers.iter().copied());
             let mut values = vec![node.disk.chain.height().to_string()];
             let listed = if peers.is_empty() { "nobody".to_owned() } else { peers.join(" ") };
-            let text = format!("height {} · {listed} · {} in the pool", values[0], node.disk.transactions().count());
+            let text = format!("height {} · {listed} · {} in the pool", values[0], node.disk.pool.len());
             values.extend(peers);
             Content::text(text, values)
         },

@@ -22,6 +22,6 @@ impl Rules {
 
     /// The transactions that a node takes from its disk into its pool when it starts.
     pub fn pool_at_start<'a>(&self, disk: &'a Durable) -> Vec<&'a Transaction> {
-        if self.durable_pool { disk.transactions().collect() } else { Vec::new() }
+        if self.durable_pool { disk.pool.values().collect() } else { Vec::new() }
     }
 }

@@ -1,5 +1,6 @@
 //! One vote per election.
 
+use crate::ledger::disk::Ballot;
 use crate::node::{NodeId, RuleInfo};
 
 use super::Rules;
@@ -14,8 +15,9 @@ pub const CARD: RuleInfo = RuleInfo {
 
 impl Rules {
     /// Whether a node may vote for this candidate, given its earlier vote.
-    pub fn may_vote_for(&self, voted_for: Option<NodeId>, candidate: NodeId) -> bool {
-        !self.vote_once || voted_for.is_none_or(|voted_for| self.terms && voted_for == candidate)
+    pub fn may_vote_for(&self, ballot: Ballot, candidate: NodeId) -> bool {
+        let is_free = ballot.voted_for.is_none_or(|voted_for| self.terms && voted_for == candidate);
+        !self.vote_once || (is_free && !ballot.is_forgotten)
     }
 }
 
@@ -28,12 +30,16 @@ mod tests {
         let rules = Rules { vote_once: true, terms: true, ..Rules::default() };
         let (one, other) = (NodeId(1), NodeId(2));
         assert!(
-            rules.may_vote_for(None, one)
-                && rules.may_vote_for(Some(one), one)
-                && !rules.may_vote_for(Some(one), other)
+            rules.may_vote_for(Ballot::new(1, None), one)
+                && rules.may_vote_for(Ballot::new(1, Some(one)), one)
+                && !rules.may_vote_for(Ballot::new(1, Some(one)), other)
         );
+        assert!(!rules.may_vote_for(Ballot::forgotten(1), one));
         let original = Rules { terms: false, ..rules.clone() };
-        assert!(!original.may_vote_for(Some(one), one), "without terms a second request may be of a second election");
-        assert!(Rules { vote_once: false, ..rules }.may_vote_for(Some(one), other));
+        assert!(
+            !original.may_vote_for(Ballot::new(1, Some(one)), one),
+            "without terms a second request may be of a second election"
+        );
+        assert!(Rules { vote_once: false, ..rules }.may_vote_for(Ballot::new(1, Some(one)), other));
     }
 }

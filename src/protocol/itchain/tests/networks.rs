@@ -27,7 +27,7 @@ fn greeting(founders: &[u16], size: u64) -> Message {
         size,
         has_transactions: false,
     };
-    Greeting { network, is_asking: false }.to_message()
+    Message::Founders(Box::new(Greeting { network, is_asking: false }))
 }
 
 /// Proposes a transaction, and returns a Prevote for it.
@@ -48,7 +48,7 @@ fn messages_count_only_after_a_greeting_of_the_same_network() {
     let claim = Message::UpdateLeader(Leader { term: 9, node: NodeId(STRANGER) });
     let answer = sent(&bench.receive(STRANGER, claim.clone()));
     assert_eq!(bench.state.term(), 1);
-    assert_eq!(Greeting::from_message(&answer[0].1).map(|greeting| greeting.is_asking), Some(true));
+    assert!(matches!(&answer[0].1, Message::Founders(greeting) if greeting.is_asking));
     bench.receive(STRANGER, greeting(&OWN, 4));
     bench.receive(STRANGER, claim);
     assert_eq!(bench.state.term(), 9);

@@ -272,7 +272,7 @@ fn lone_view_change_keeps_its_term_and_shares_transactions() {
         (Some((4, 0)), Some(6_000)),
         "the next one has more time"
     );
-    assert_eq!(bench.disk.ballot, Ballot { term: 4, voted_for: Some(NodeId(0)) });
+    assert_eq!(bench.disk.ballot, Ballot::new(4, Some(NodeId(0))));
 }
 
 #[test]

@@ -78,7 +78,7 @@ fn a_wrong_block_is_refused_before_the_vote() {
 fn client_gets_a_transaction_id_or_a_refusal() {
     let mut bench = Bench::leader(4, &[]);
     assert_eq!(bench.ask("tx mint alice 100"), Some(crate::node::Answer::Done("n0#1".to_owned())));
-    let refused = crate::node::Answer::Refused("ErrPeerExists: n1 is a peer already.".to_owned());
+    let refused = crate::node::Answer::Failed("ErrPeerExists: n1 is a peer already.".to_owned());
     assert_eq!(bench.ask("dial n1"), Some(refused));
     assert_eq!(bench.disk.serial, 1);
 }

@@ -19,8 +19,9 @@ use crate::error::SocketError;
 use crate::net::note::{BroadcastNote, NetNote};
 use crate::net::{Act, Acts, Net, NetEvent, NetTimer};
 use crate::node::{
-    Connection, Context, Disk, Effect, Effects, Event, Importance, KeyFields, NodeId, Observation, ParamError,
-    ParamInfo, ParamSet, Property, Protocol, RuleGroup, RuleInfo, RulePreset, RuleSet, Sometimes, fingerprint_of,
+    Connection, Context, Disk, DiskRecord, Effect, Effects, Event, Importance, KeyFields, NodeId, Observation,
+    ParamError, ParamInfo, ParamSet, Property, Protocol, RuleGroup, RuleInfo, RulePreset, RuleSet, Sometimes,
+    fingerprint_of,
 };
 use crate::observer::Observed;
 use crate::params::Params;
@@ -82,6 +83,18 @@ impl<P: Protocol> Disk for Durable<P> {
             Write::Starts(starts) => self.starts = starts,
             Write::Inner(write) => self.inner.apply(write),
             Write::Archive(entry) => Arc::make_mut(&mut self.archive).add(entry),
+        }
+    }
+
+    fn restore(&mut self, record: DiskRecord<Self, Self::Write>, me: NodeId) {
+        match record {
+            DiskRecord::Snapshot(Self { starts, inner, archive }) => {
+                self.starts = starts;
+                self.archive = archive;
+                self.inner.restore(DiskRecord::Snapshot(inner), me);
+            }
+            DiskRecord::Write(Write::Inner(write)) => self.inner.restore(DiskRecord::Write(write), me),
+            DiskRecord::Write(write) => self.apply(write),
         }
     }
 }
@@ -152,14 +165,6 @@ impl<P: Protocol> Default for RulesOf<P> {
 impl<P: Protocol> RuleSet for RulesOf<P> {
     fn cards() -> &'static [RuleInfo] {
         cached::<Self, _>("cards", || [P::Rules::cards(), Rules::cards()].concat())
-    }
-
-    fn is_added_here(&self, index: usize) -> bool {
-        self.inner.is_added_here(index) || Self::is_added(index)
-    }
-
-    fn is_added(index: usize) -> bool {
-        index.checked_sub(P::Rules::cards().len()).map_or_else(|| P::Rules::is_added(index), Rules::is_added)
     }
 
     fn is_on(&self, index: usize) -> bool {
@@ -248,23 +253,20 @@ impl<'a, P: Protocol> Step<'a, P> {
     }
 
     /// Routes the consensus layer's network effects to the network module and forwards its other effects.
-    fn pass_down(&mut self, net: &mut Net, mut effects: Effects<P>, acts: &mut Acts) {
+    fn pass_down(&mut self, net: &mut Net, effects: Effects<P>, acts: &mut Acts) {
         let env = env_of(self.ctx);
-        let mut reply_ids = effects.take_reply_ids();
-        for (position, effect) in effects.into_iter().enumerate() {
+        for effect in effects {
             match effect {
-                Effect::Send { to, over, message } => match postcard::to_allocvec(&message) {
-                    Ok(bytes) => net.send(&env, to, over, bytes, acts),
-                    Err(_) => self.notes.push(Note::NoMessage(to)),
+                Effect::Send { to, over, message } => match P::encode(&message) {
+                    Some(bytes) => net.send(&env, to, over, bytes, acts),
+                    None => self.notes.push(Note::NoMessage(to)),
                 },
                 Effect::Connect { to } => net.connect(&env, to, acts),
                 Effect::Disconnect { peer, over } => net.disconnect(&env, peer, over, acts),
                 Effect::SetTimer { timer, after } => self.out.set_timer(Timer::Inner(timer), after),
                 Effect::CancelTimer(timer) => self.out.cancel_timer(Timer::Inner(timer)),
                 Effect::Save(write) => self.out.save(Write::Inner(write)),
-                Effect::Reply { request, answer } => {
-                    self.out.reply_to(reply_ids.take(&position), Request::Inner(request), answer)
-                }
+                Effect::Reply { request, answer, id } => self.out.reply_to(id.0, Request::Inner(request), answer),
                 Effect::Apply(decided) => self.out.apply(decided),
                 Effect::Note(note) => self.notes.push(Note::Inner(note)),
             }
@@ -278,7 +280,7 @@ impl<'a, P: Protocol> Step<'a, P> {
         }
         let mut left: VecDeque<Act> = acts.into();
         while let Some(act) = left.pop_front() {
-            if let Some(event) = self.execute(net, act) {
+            if let Some(event) = self.execute(act) {
                 let mut effects = Effects::new();
                 P::on_event(&self.inner, inner, event, &mut effects);
                 let mut acts = Acts::new();
@@ -289,7 +291,7 @@ impl<'a, P: Protocol> Step<'a, P> {
         }
     }
 
-    fn execute(&mut self, net: &mut Net, act: Act) -> Option<Event<P>> {
+    fn execute(&mut self, act: Act) -> Option<Event<P>> {
         let out = &mut *self.out;
         match act {
             Act::Connect(to) => out.connect(to),
@@ -298,9 +300,9 @@ impl<'a, P: Protocol> Step<'a, P> {
             Act::SetTimer(timer, after) => out.set_timer(Timer::Net(timer), after),
             Act::CancelTimer(timer) => out.cancel_timer(Timer::Net(timer)),
             Act::Note(note) => self.notes.push(Note::Net(note)),
-            Act::Reply(order, said) => {
-                let answer = answers::answer(&said, &self.ctx.roster);
-                out.reply_to(net.reply_ids.take(&()), Request::Net(order), answer);
+            Act::Reply { order, reply, id } => {
+                let answer = answers::answer(&reply, &self.ctx.roster);
+                out.reply_to(id, Request::Net(order), answer);
             }
             Act::Hand { from, over, bytes } => return self.deliver(from, over, &bytes),
             Act::HandText { from, text } => return self.deliver_text(from, text),
@@ -312,9 +314,9 @@ impl<'a, P: Protocol> Step<'a, P> {
 
     /// Deserializes a consensus message.
     fn deliver(&mut self, from: NodeId, over: Option<Connection>, bytes: &[u8]) -> Option<Event<P>> {
-        match postcard::take_from_bytes(bytes) {
-            Ok((message, [])) => Some(Event::Message { from, over, message }),
-            _ => {
+        match P::decode(bytes) {
+            Some(message) => Some(Event::Message { from, over, message }),
+            None => {
                 self.notes.push(Note::NoMessage(from));
                 None
             }

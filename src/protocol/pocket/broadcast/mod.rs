@@ -12,6 +12,7 @@ use super::net::note::{BroadcastNote, NetNote};
 use super::net::{Act, Acts, Net, NetStatus, QueuedWrite, WriteReason};
 use super::socket::{Env, SocketId};
 use super::wire::domain_message::{BroadcastId, DomainMessage, Payload, TEXT_CHARS_MAX};
+use crate::net::NetTimer;
 use crate::node::{Delay, NodeId};
 use raintree::{levels, places, ring};
 
@@ -19,15 +20,6 @@ pub use history::{Broadcast, Broadcasts, Neighbour, Sending};
 
 /// Maximum distance on the ring that an offer travels past unresponsive neighbours.
 const OFFER_STEPS_MAX: u16 = 8;
-
-/// The timers that repair a broadcast.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum BroadcastTimer {
-    /// The delay before offering a broadcast to the neighbours.
-    CleanUp(BroadcastId),
-    /// The delay before asking a peer for its summary.
-    Poll(NodeId),
-}
 
 impl Net {
     /// The broadcasts that this node knows, oldest first.
@@ -243,7 +235,7 @@ impl Net {
 
     fn plan_clean_up(&mut self, env: &Env<'_>, id: BroadcastId, acts: &mut Acts) {
         if env.rules.cleans_up() {
-            acts.push(Act::SetTimer(BroadcastTimer::CleanUp(id).into(), Delay::exactly(env.params.limits.clean_up_ms)));
+            acts.push(Act::SetTimer(NetTimer::CleanUp(id), Delay::exactly(env.params.limits.clean_up_ms)));
         }
     }
 
@@ -251,7 +243,7 @@ impl Net {
     fn offer_again(&mut self, env: &Env<'_>, id: BroadcastId, acts: &mut Acts) {
         let rounds = self.broadcasts.find(id).map(|record| record.rounds);
         let wait_ms = rounds.and_then(|rounds| env.rules.offers_again_after_ms(env.params.limits.clean_up_ms, rounds));
-        let timer = |wait_ms| Act::SetTimer(BroadcastTimer::CleanUp(id).into(), Delay::exactly(wait_ms));
+        let timer = |wait_ms| Act::SetTimer(NetTimer::CleanUp(id), Delay::exactly(wait_ms));
         acts.extend(wait_ms.map(timer));
     }
 

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::broadcast::BroadcastTimer;
+use crate::net::NetTimer;
 use crate::net::{Act, Acts, Net, NetStatus, Pooled};
 use crate::node::{Delay, NodeId};
 use crate::socket::Env;
@@ -73,7 +73,7 @@ impl Net {
                 PeerStatus::Silent(periods) => *status = PeerStatus::Silent(periods.min(WAIT_PERIODS_MAX)),
                 PeerStatus::GivenUp => {
                     *status = PeerStatus::Silent(WAIT_PERIODS_MAX);
-                    acts.push(Act::SetTimer(BroadcastTimer::Poll(*peer).into(), Delay::exactly(period_ms(env))));
+                    acts.push(Act::SetTimer(NetTimer::Poll(*peer), Delay::exactly(period_ms(env))));
                 }
                 _ => {}
             }
@@ -124,7 +124,7 @@ impl Net {
 
     pub(super) fn mark_up_to_date(&mut self, peer: NodeId, acts: &mut Acts) {
         self.catch_up.peers.insert(peer, PeerStatus::UpToDate);
-        acts.push(Act::CancelTimer(BroadcastTimer::Poll(peer).into()));
+        acts.push(Act::CancelTimer(NetTimer::Poll(peer)));
     }
 
     pub(super) fn silent_peers(&self) -> impl Iterator<Item = NodeId> {
@@ -143,7 +143,7 @@ impl Net {
 
     fn plan_poll(&mut self, peer: NodeId, status: PeerStatus, wait_ms: u32, acts: &mut Acts) {
         self.catch_up.peers.insert(peer, status);
-        acts.push(Act::SetTimer(BroadcastTimer::Poll(peer).into(), Delay::exactly(wait_ms)));
+        acts.push(Act::SetTimer(NetTimer::Poll(peer), Delay::exactly(wait_ms)));
     }
 
     fn may_poll(&self, env: &Env<'_>) -> bool {

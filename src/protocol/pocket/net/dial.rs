@@ -10,7 +10,6 @@ use super::note::NetNote;
 use super::types::Silence;
 use super::{Act, Acts, Net, NetStatus, NetTimer, Owner, Pooled, Reply, SOCKETS_MAX};
 use crate::node::{Connection, Delay, NodeId};
-use crate::released::no_connection;
 use crate::wire::domain_message::{DomainMessage, Payload};
 
 impl Net {
@@ -359,4 +358,9 @@ fn retirement(env: &Env<'_>) -> Delay {
 
 fn is_open_with(pooled: &Pooled, peer: NodeId) -> bool {
     pooled.is_open() && pooled.socket.peer() == peer
+}
+
+/// What the consensus layer gets for a dial that failed before it had a connection.
+fn no_connection(dialler: NodeId) -> Connection {
+    Connection { dialler, attempt: u16::MAX }
 }

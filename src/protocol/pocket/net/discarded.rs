@@ -26,11 +26,8 @@ impl PartialEq for Discarded {
 
 impl Eq for Discarded {}
 
-/// Without a long response it adds nothing to the checksums that recordings store.
 impl Hash for Discarded {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        for response in &self.responses {
-            response.hash(hasher);
-        }
+        self.responses.hash(hasher);
     }
 }

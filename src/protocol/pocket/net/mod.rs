@@ -21,7 +21,6 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use super::broadcast::BroadcastTimer;
 use super::broadcast::Broadcasts;
 use super::catch_up::CatchUp;
 use super::error::SocketError;
@@ -30,7 +29,7 @@ use super::socket::note::SocketNote;
 use super::socket::{Env, Fault, Output, Socket, SocketId, SocketTimer};
 use super::wire::Wire;
 use crate::collections::{SortedMap, SortedSet};
-use crate::node::{Delay, NodeId, RequestId, RequestIds};
+use crate::node::{Delay, NodeId, RequestId};
 use discarded::Discarded;
 use note::NetNote;
 use types::{Arrived, Tracked};
@@ -94,9 +93,6 @@ pub struct Net {
     opened_count: u32,
     closed_count: u32,
     pub(super) discarded: Discarded,
-    /// The ids of the replies among the present step's actions, in order. The released [`Act`] cannot hold them.
-    #[serde(skip)]
-    pub(super) reply_ids: RequestIds<()>,
 }
 
 impl Net {
@@ -127,7 +123,6 @@ impl Net {
             opened_count: 0,
             closed_count: 0,
             discarded: Discarded::default(),
-            reply_ids: RequestIds::default(),
         };
         match missing {
             Some(field) => acts.push(Act::Note(NetNote::NotConfigured(field))),
@@ -168,8 +163,7 @@ impl Net {
     /// Replies to a command.
     pub(super) fn reply(&mut self, order: Order, request_id: RequestId, reply: Reply, acts: &mut Acts) {
         self.recent.answers(&order, &reply);
-        self.reply_ids.keep((), request_id);
-        acts.push(Act::Reply(order, reply));
+        acts.push(Act::Reply { order, reply, id: request_id });
     }
 
     /// Counts lost consensus payloads.
@@ -251,10 +245,8 @@ impl Net {
                 let Some(answer) = self.owed.remove(&(id, nonce)) else { return };
                 self.respond(env, id, nonce, &answer, acts);
             }
-            NetTimer::CleanUp(id) => match BroadcastTimer::decode(id) {
-                BroadcastTimer::CleanUp(id) => self.clean_up(env, id, acts),
-                BroadcastTimer::Poll(peer) => self.poll(env, peer, acts),
-            },
+            NetTimer::CleanUp(id) => self.clean_up(env, id, acts),
+            NetTimer::Poll(peer) => self.poll(env, peer, acts),
             NetTimer::Retire(id) => self.retire(env, id, acts),
             NetTimer::Probe(id) => self.probe(env, id, acts),
         }

@@ -2,6 +2,8 @@
 
 use std::collections::VecDeque;
 
+use std::cmp::Ordering;
+
 use serde::{Deserialize, Serialize};
 
 use super::super::broadcast::{Neighbour, Sending};
@@ -55,7 +57,11 @@ pub enum Act {
     },
     SetTimer(NetTimer, Delay),
     CancelTimer(NetTimer),
-    Reply(Order, Reply),
+    Reply {
+        order: Order,
+        reply: Reply,
+        id: RequestId,
+    },
     Note(NetNote),
     /// Delivers bytes to the consensus layer, over a dedicated connection or as a datagram.
     Hand {
@@ -89,17 +95,54 @@ impl From<BroadcastNote> for Act {
 pub type Acts = Vec<Act>;
 
 /// The network module's timers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum NetTimer {
     Socket(SocketId, SocketTimer),
     /// The delay before responding to a raw request.
     Answer(SocketId, u32),
-    /// The delay before offering a broadcast to the neighbours. `catch_up:…` polls a peer for its summary.
+    /// The delay before offering a broadcast to the neighbours.
     CleanUp(BroadcastId),
+    /// The delay before asking a peer for its summary.
+    Poll(NodeId),
     /// The grace period of a socket retired after crossed dials.
     Retire(SocketId),
     /// The keepalive timeout.
     Probe(SocketId),
+}
+
+/// Recordings name a timer by its position among the node's timers, so this order is part of their format. It is that of
+/// the variants, except that the poll of a peer comes directly before the clean-ups of that peer's broadcasts.
+impl Ord for NetTimer {
+    fn cmp(&self, other: &Self) -> Ordering {
+        match (*self, *other) {
+            (Self::Socket(one, timer), Self::Socket(other, other_timer)) => (one, timer).cmp(&(other, other_timer)),
+            (Self::Answer(one, nonce), Self::Answer(other, other_nonce)) => (one, nonce).cmp(&(other, other_nonce)),
+            (Self::CleanUp(one), Self::CleanUp(other)) => one.cmp(&other),
+            (Self::Poll(one), Self::Poll(other)) => one.cmp(&other),
+            (Self::Poll(peer), Self::CleanUp(id)) => peer.cmp(&id.source).then(Ordering::Less),
+            (Self::CleanUp(id), Self::Poll(peer)) => id.source.cmp(&peer).then(Ordering::Greater),
+            (Self::Retire(one), Self::Retire(other)) | (Self::Probe(one), Self::Probe(other)) => one.cmp(&other),
+            _ => self.rank().cmp(&other.rank()),
+        }
+    }
+}
+
+impl PartialOrd for NetTimer {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl NetTimer {
+    fn rank(self) -> u8 {
+        match self {
+            Self::Socket(..) => 0,
+            Self::Answer(..) => 1,
+            Self::CleanUp(_) | Self::Poll(_) => 2,
+            Self::Retire(_) => 3,
+            Self::Probe(_) => 4,
+        }
+    }
 }
 
 /// The outcome of a command.
@@ -315,5 +358,32 @@ impl Pooled {
     /// Whether it is open or opening.
     pub(super) fn is_alive(&self) -> bool {
         self.is_open() || self.socket.is_opening()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn timers_have_the_order_that_recordings_count_in() {
+        let clean_up = |source, start, number| NetTimer::CleanUp(BroadcastId { source: NodeId(source), start, number });
+        let timers = [
+            NetTimer::Socket(SocketId(1), SocketTimer::Idle),
+            NetTimer::Socket(SocketId(2), SocketTimer::Idle),
+            NetTimer::Answer(SocketId(1), 7),
+            NetTimer::Poll(NodeId(0)),
+            clean_up(0, 1, 2),
+            clean_up(0, 2, 1),
+            NetTimer::Poll(NodeId(1)),
+            clean_up(1, 1, 1),
+            NetTimer::Retire(SocketId(2)),
+            NetTimer::Probe(SocketId(1)),
+        ];
+        for (at, one) in timers.iter().enumerate() {
+            for (other_at, other) in timers.iter().enumerate() {
+                assert_eq!(one.cmp(other), at.cmp(&other_at), "{one:?} and {other:?}");
+            }
+        }
     }
 }

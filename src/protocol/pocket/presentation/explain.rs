@@ -4,7 +4,6 @@ mod cells;
 
 use super::script::hex;
 use crate::answers::broadcast;
-use crate::broadcast::BroadcastTimer;
 use crate::net::NetTimer;
 use crate::node::Roster;
 use crate::socket::SocketTimer;
@@ -75,10 +74,8 @@ pub fn timer_word(timer: NetTimer, roster: &Roster) -> String {
         NetTimer::Socket(id, SocketTimer::Idle) => format!("idle:{}", id.0),
         NetTimer::Socket(id, SocketTimer::Flush) => format!("flush:{}", id.0),
         NetTimer::Answer(id, nonce) => format!("answer:{}:{nonce}", id.0),
-        NetTimer::CleanUp(id) => match BroadcastTimer::decode(id) {
-            BroadcastTimer::CleanUp(id) => format!("clean_up:{}", broadcast(id, roster)),
-            BroadcastTimer::Poll(peer) => format!("catch_up:{}", roster.name(peer)),
-        },
+        NetTimer::CleanUp(id) => format!("clean_up:{}", broadcast(id, roster)),
+        NetTimer::Poll(peer) => format!("catch_up:{}", roster.name(peer)),
         NetTimer::Retire(id) => format!("retire:{}", id.0),
         NetTimer::Probe(id) => format!("probe:{}", id.0),
     }
@@ -92,10 +89,8 @@ pub fn timer_title(timer: NetTimer, roster: &Roster) -> String {
         NetTimer::Socket(id, SocketTimer::Idle) => format!("idle timeout of socket {}", id.0),
         NetTimer::Socket(id, SocketTimer::Flush) => format!("flush timeout of socket {}", id.0),
         NetTimer::Answer(id, nonce) => format!("answer to request {nonce} over socket {}", id.0),
-        NetTimer::CleanUp(id) => match BroadcastTimer::decode(id) {
-            BroadcastTimer::Poll(peer) => format!("ask {} what it has missed", roster.name(peer)),
-            BroadcastTimer::CleanUp(id) => format!("offer {} to neighbours", broadcast(id, roster)),
-        },
+        NetTimer::Poll(peer) => format!("ask {} what it has missed", roster.name(peer)),
+        NetTimer::CleanUp(id) => format!("offer {} to neighbours", broadcast(id, roster)),
         NetTimer::Retire(id) => format!("retirement of socket {}", id.0),
         NetTimer::Probe(id) => format!("probe timeout of socket {}", id.0),
     }

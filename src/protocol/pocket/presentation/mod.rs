@@ -317,7 +317,7 @@ const NO_MESSAGE: &str = "NoMessage";
 fn carried<P: Exhibit>(decoded: &Decoded) -> Option<P::Message> {
     match decoded {
         Decoded::Chunk { domain: Some(DomainMessage { payload: Payload::Consensus { bytes, .. }, .. }), .. } => {
-            postcard::from_bytes(bytes).ok()
+            P::decode(bytes)
         }
         _ => None,
     }

@@ -70,5 +70,7 @@ rule_set! {
     use resend_unacked;
     use redundancy;
     use clean_up;
-    use offer_again + offer_missed + join_ring;
+    use offer_again;
+    use offer_missed;
+    use join_ring;
 }

@@ -8,9 +8,6 @@ use serde::{Deserialize, Serialize};
 use super::{Chunk, Encoding, HEADER_BYTES, Header, HeaderError};
 use crate::error::SocketError;
 
-#[doc(hidden)]
-pub use self::{ChunkError as Rejected, StreamPosition as Place};
-
 /// Maximum size of a reassembled payload, in bytes.
 pub const PAYLOAD_BYTES_MAX: u32 = 1 << 22;
 

@@ -4,9 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::node::NodeId;
 
-#[doc(hidden)]
-pub use self::DomainMessage as Parcel;
-
 /// Maximum length of a text, in characters.
 pub const TEXT_CHARS_MAX: usize = 200;
 

@@ -18,9 +18,6 @@ use thiserror::Error;
 
 use crate::node::{Connection, NodeId, Roster};
 
-#[doc(hidden)]
-pub use self::HelloError as BadHello;
-
 /// The text that each end signs.
 pub const SIGNED: &[u8] = b"pocket network v1 handshake";
 const KEY_BYTES: usize = 32;

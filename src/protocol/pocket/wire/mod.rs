@@ -10,9 +10,6 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use self::HeaderError as BadHeader;
-
 /// The size of a chunk header.
 pub const HEADER_BYTES: u32 = 9;
 

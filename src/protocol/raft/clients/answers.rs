@@ -1,14 +1,14 @@
 //! Answers to clients, sent directly or through the node that forwarded the request.
 //!
 //! A plain refusal promises that the request never takes effect. Wherever the node cannot know that, the answer is
-//! [`Answer::unknown`].
+//! [`Answer::Unknown`].
 
 use crate::Raft;
-use crate::message::Message;
-use crate::node::{Answer, Context, Delay, Effects, RequestIds};
+use crate::message::{Message, Timer};
+use crate::node::{Answer, Context, Delay, Effects};
 use crate::note::Note;
 use crate::numbers::Index;
-use crate::state::{Origin, Pending, Role, State, Wait};
+use crate::state::{Origin, Pending, Role, State};
 use crate::storage::entry::{Command, Entry};
 use crate::storage::store::{CLIENTS_MAX, Outcome};
 
@@ -16,28 +16,11 @@ use super::response::UpdateResult;
 
 type Out = Effects<Raft>;
 
-/// The timers for answers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AnswerTimer {
-    /// A former leader waits for the outcome of its entries.
-    Pending,
-    /// The node waits for the answer to the request that it forwarded with this ticket. Tickets start at 1.
-    Forwarded(u64),
-}
-
 /// Replies to a client, directly or through the node that forwarded its request.
 pub fn reply(origin: Origin, answer: Answer, out: &mut Out) {
     match origin {
-        Origin::Here(request) => out.reply(request, answer),
+        Origin::Here(client) => out.reply_to(client.id.0, client.request, answer),
         Origin::There { node, ticket } => out.send(node, Message::ClientResponse { ticket, answer }),
-    }
-}
-
-/// Replies to a client that has waited.
-pub fn reply_after(wait: Wait, ids: &mut RequestIds<Wait>, origin: Origin, answer: Answer, out: &mut Out) {
-    match origin {
-        Origin::Here(request) => out.reply_to(ids.take(&wait), request, answer),
-        Origin::There { .. } => reply(origin, answer, out),
     }
 }
 
@@ -62,8 +45,8 @@ pub fn applied(Pending { term, origin }: &Pending, entry: &Entry, outcome: Outco
     // A refusal that the store repeats for every copy of the request is definite even if the request was forwarded.
     match outcome {
         Outcome::Holds { key, value } => UpdateResult::Holds { key: &key, value: &value }.into(),
-        Outcome::Nothing => match (&entry.command, entry.expected()) {
-            (Command::Write { key: Some(key), .. }, Some(expected)) => UpdateResult::Mismatch { key, expected }.into(),
+        Outcome::Nothing => match &entry.command {
+            Command::CompareAndSet { key, expected, .. } => UpdateResult::Mismatch { key, expected }.into(),
             _ => UpdateResult::Succeeded.into(),
         },
         Outcome::Full => Answer::failed("the store is full"),
@@ -85,14 +68,14 @@ pub fn applied(Pending { term, origin }: &Pending, entry: &Entry, outcome: Outco
 /// A leader has stepped down. Its entries may still be committed, so it waits an election timeout for their outcome.
 pub fn await_pending(ctx: &Context<Raft>, state: &State, out: &mut Out) {
     if !state.pending.is_empty() {
-        out.set_timer(AnswerTimer::Pending.into(), Delay::exactly(ctx.params.no_leader_ms));
+        out.set_timer(Timer::Pending, Delay::exactly(ctx.params.no_leader_ms));
     }
 }
 
-/// Cancels [`AnswerTimer::Pending`] if no client is waiting.
+/// Cancels [`Timer::Pending`] if no client is waiting.
 pub fn stop_waiting(state: &State, out: &mut Out) {
     if state.pending.is_empty() {
-        out.cancel_timer(AnswerTimer::Pending.into());
+        out.cancel_timer(Timer::Pending);
     }
 }
 
@@ -117,7 +100,7 @@ fn give_up(state: &mut State, matches: &dyn Fn(Index, &Pending) -> bool, why: &s
     state.pending.retain(|index, pending| {
         let is_match = matches(*index, pending);
         if is_match {
-            reply_after(Wait::Entry(*index), &mut state.request_ids, pending.origin.clone(), Answer::unknown(why), out);
+            reply(pending.origin.clone(), Answer::unknown(why), out);
         }
         !is_match
     });
@@ -131,6 +114,6 @@ fn give_up(state: &mut State, matches: &dyn Fn(Index, &Pending) -> bool, why: &s
 /// This node stops driving a membership change. Its first steps may be in the log, and a successor may complete it.
 pub fn give_up_change(state: &mut State, why: &str, out: &mut Out) {
     if let Some(changing) = state.changing.take() {
-        reply_after(Wait::Change, &mut state.request_ids, changing.origin, Answer::unknown(why), out);
+        reply(changing.origin, Answer::unknown(why), out);
     }
 }

@@ -5,18 +5,18 @@ use std::sync::Arc;
 use crate::Raft;
 use crate::elections::transfer;
 use crate::members::changes;
+use crate::message::Timer;
 use crate::message::{Change, Message, Request};
 use crate::node::{Answer, Context, Delay, Effects, NodeId};
 use crate::note::Note;
 use crate::replication::commit::propose;
 use crate::replication::send::broadcast;
 use crate::replication::snapshot;
-use crate::state::{Origin, PENDING_MAX, Role, State, Wait};
+use crate::state::{Origin, PENDING_MAX, Role, State};
 use crate::storage::disk::Write;
 use crate::storage::entry::{ClientSession, Command, Entry, is_short};
 use crate::storage::log::LOG_ENTRIES_MAX;
 
-use super::answers::AnswerTimer;
 use super::answers::{refuse, reply};
 use super::reads;
 
@@ -42,7 +42,7 @@ pub fn handle_request(ctx: &Ctx, state: &mut State, origin: Origin, request: Req
                 Origin::There { node, ticket } => Some(ClientSession::of_forwarder(node, ticket)),
                 Origin::Here(_) => None,
             });
-            let entry = Entry::compare_and_set(term, key, expected, value, ctx.rules.logged(session));
+            let entry = Entry::new(term, Command::CompareAndSet { key, expected, value }, ctx.rules.logged(session));
             write(ctx, state, origin, entry, out);
         }
         (Role::Leader, Request::Read { key, .. }) => read(ctx, state, origin, key, out),
@@ -68,7 +68,9 @@ pub fn check(request: &Request) -> Result<(), &'static str> {
                     key.as_ref().is_none_or(|key| is_valid_string(key)) && is_valid_string(value)
                 }
                 Command::Increase { key, .. } => is_valid_string(key),
-                Command::Noop | Command::Change(_) => return Err("A client cannot ask for that."),
+                Command::Noop | Command::Change(_) | Command::CompareAndSet { .. } => {
+                    return Err("A client cannot ask for that.");
+                }
             };
             is_command && is_session(session.as_ref())
         }
@@ -97,7 +99,7 @@ fn write(ctx: &Ctx, state: &mut State, origin: Origin, entry: Entry, out: &mut O
     if state.log.len() as u64 >= LOG_ENTRIES_MAX || state.pending.len() >= PENDING_MAX {
         return refuse(origin, "the log is full, or too many requests are pending", out);
     }
-    propose(ctx, state, Some((origin, ctx.request_id)), entry, out);
+    propose(ctx, state, Some(origin), entry, out);
 }
 
 fn read(ctx: &Ctx, state: &mut State, origin: Origin, key: Arc<str>, out: &mut Out) {
@@ -129,21 +131,20 @@ fn change_members(ctx: &Ctx, state: &mut State, origin: Origin, change: Change, 
 fn forward(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: &mut Out) {
     let leader = state.leader.filter(|leader| *leader != ctx.me);
     match (leader, origin) {
-        (Some(leader), Origin::Here(_)) if ctx.rules.forwards() => {
-            if let Some(oldest) = state.handed_on.first().map(|(ticket, _)| *ticket)
-                && state.handed_on.len() >= PENDING_MAX
+        (Some(leader), Origin::Here(client)) if ctx.rules.forwards() => {
+            if let Some(oldest) = state.forwarded.first().map(|(ticket, _)| *ticket)
+                && state.forwarded.len() >= PENDING_MAX
             {
-                out.cancel_timer(AnswerTimer::Forwarded(oldest).into());
+                out.cancel_timer(Timer::Forwarded(oldest));
                 abandon_forwarded(state, oldest, out);
             }
             state.tickets += 1;
             let ticket = state.tickets;
             out.save(Write::Tickets(ticket));
-            state.handed_on.insert(ticket, request.clone());
-            state.request_ids.keep(Wait::Forwarded(ticket), ctx.request_id);
+            state.forwarded.insert(ticket, client);
             out.note(Note::HandsOn(leader));
             out.send(leader, Message::ClientRequest { ticket, request });
-            out.set_timer(AnswerTimer::Forwarded(ticket).into(), Delay::exactly(ctx.params.no_leader_ms));
+            out.set_timer(Timer::Forwarded(ticket), Delay::exactly(ctx.params.no_leader_ms));
         }
         (leader, origin) => {
             out.note(Note::DropsRequest { leader });
@@ -159,26 +160,25 @@ fn forward(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: 
 
 /// A forwarded request has timed out, so its outcome is unknown. A client with a session can safely retry.
 pub fn handle_forward_timeout(state: &mut State, ticket: u64, out: &mut Out) {
-    if state.handed_on.contains_key(&ticket) {
+    if state.forwarded.contains_key(&ticket) {
         out.note(Note::GetsNoAnswer);
         abandon_forwarded(state, ticket, out);
     }
 }
 
 fn abandon_forwarded(state: &mut State, ticket: u64, out: &mut Out) {
-    if let Some(request) = state.handed_on.remove(&ticket) {
-        let id = state.request_ids.take(&Wait::Forwarded(ticket));
-        out.reply_to(id, request, Answer::unknown("the leader did not answer in time"));
+    if let Some(client) = state.forwarded.remove(&ticket) {
+        reply(Origin::Here(client), Answer::unknown("the leader did not answer in time"), out);
     }
 }
 
 /// Relays the answer to a forwarded request.
 pub fn handle_client_response(state: &mut State, from: NodeId, ticket: u64, answer: Answer, out: &mut Out) {
-    match state.handed_on.remove(&ticket) {
-        Some(request) => {
-            out.cancel_timer(AnswerTimer::Forwarded(ticket).into());
+    match state.forwarded.remove(&ticket) {
+        Some(client) => {
+            out.cancel_timer(Timer::Forwarded(ticket));
             out.note(Note::BringsAnswer { leader: from });
-            out.reply_to(state.request_ids.take(&Wait::Forwarded(ticket)), request, answer);
+            reply(Origin::Here(client), answer, out);
         }
         None => out.note(Note::AnswerIsLate(from)),
     }
@@ -224,17 +224,17 @@ mod tests {
         let mut bench = Bench::new(3, 3, &[]);
         bench.state.leader = Some(crate::node::NodeId(1));
         assert_eq!(bench.ask("write x=1"), None);
-        let answered = |effects: &[crate::node::Effect<Raft>]| matches!(answer(effects), Some(Answer::Refused(_)));
-        assert!(answered(&bench.event(Event::Timer(Timer::Answer(1)))));
-        assert!(bench.state.handed_on.is_empty());
-        assert!(!answered(&bench.event(Event::Timer(Timer::Answer(1)))), "the client is answered only once");
+        let answered = |effects: &[crate::node::Effect<Raft>]| matches!(answer(effects), Some(Answer::Failed(_)));
+        assert!(answered(&bench.event(Event::Timer(Timer::Forwarded(1)))));
+        assert!(bench.state.forwarded.is_empty());
+        assert!(!answered(&bench.event(Event::Timer(Timer::Forwarded(1)))), "the client is answered only once");
         let late = Message::ClientResponse { ticket: 1, answer: Answer::Done("x=1".to_owned()) };
         assert_eq!(answer(&bench.receive(1, late)), None);
         for _ in 0..PENDING_MAX {
             assert_eq!(bench.ask("read x"), None);
         }
-        assert!(matches!(bench.ask("read x"), Some(Answer::Refused(_))), "the oldest request is evicted");
-        assert_eq!(bench.state.handed_on.len(), PENDING_MAX);
+        assert!(matches!(bench.ask("read x"), Some(Answer::Failed(_))), "the oldest request is evicted");
+        assert_eq!(bench.state.forwarded.len(), PENDING_MAX);
     }
 
     #[test]
@@ -270,7 +270,7 @@ mod tests {
         }
         let refused = alone.ask("write x+=1 as late#1");
         assert!(
-            matches!(&refused, Some(Answer::Refused(why)) if why.contains("without a serial number")),
+            matches!(&refused, Some(Answer::Failed(why)) if why.contains("without a serial number")),
             "{refused:?}"
         );
         alone.ask("write x+=1 as c0#1");
@@ -288,7 +288,7 @@ mod tests {
         become_leader(&bench.ctx, &mut bench.state, &mut out);
         let request = Request::Write { command: Command::write(Some("y"), "2"), session: None };
         let effects = bench.event(Event::Request(request));
-        assert!(matches!(answer(&effects), Some(Answer::Refused(_))));
+        assert!(matches!(answer(&effects), Some(Answer::Failed(_))));
     }
 
     #[test]
@@ -298,7 +298,7 @@ mod tests {
             assert_eq!(bench.ask("write x=1"), None);
         }
         let last = bench.state.log.last_index();
-        assert!(matches!(bench.ask("write x=1"), Some(Answer::Refused(_))));
+        assert!(matches!(bench.ask("write x=1"), Some(Answer::Failed(_))));
         assert_eq!(bench.state.log.last_index(), last);
     }
 
@@ -339,9 +339,9 @@ mod tests {
         for _ in 0..2 {
             assert_eq!(ask(7, "cas x nothing 1"), Answer::Done("x=1".to_owned()));
         }
-        assert_eq!(ask(8, "cas x 2 3"), Answer::Refused("x is not 2".to_owned()));
+        assert_eq!(ask(8, "cas x 2 3"), Answer::Failed("x is not 2".to_owned()));
         assert_eq!(ask(9, "write x=2"), Answer::Done("x=2".to_owned()));
-        assert_eq!(ask(8, "cas x 2 3"), Answer::Refused("x is not 2".to_owned()));
+        assert_eq!(ask(8, "cas x 2 3"), Answer::Failed("x is not 2".to_owned()));
         assert_eq!(ask(7, "cas x nothing 1").kind(), AnswerKind::Unknown, "its result is forgotten");
     }
 
@@ -352,10 +352,12 @@ mod tests {
         let effects = bench.receive(1, heartbeat(2));
         assert_eq!(answer(&effects).map(|it| it.kind()), Some(AnswerKind::Unknown), "the change may be completed");
         assert_eq!(bench.state.pending.len(), 1);
-        assert!(effects.iter().any(
-            |it| matches!(it, crate::node::Effect::SetTimer { timer, .. } if *timer == AnswerTimer::Pending.into())
-        ));
-        let effects = bench.event(Event::Timer(AnswerTimer::Pending.into()));
+        assert!(
+            effects
+                .iter()
+                .any(|it| matches!(it, crate::node::Effect::SetTimer { timer, .. } if *timer == Timer::Pending))
+        );
+        let effects = bench.event(Event::Timer(Timer::Pending));
         assert_eq!(answer(&effects), Some(Answer::unknown("the leader stepped down")));
         assert!(bench.state.pending.is_empty());
     }
@@ -364,7 +366,7 @@ mod tests {
     fn leadership_is_transferred_only_to_another_voter() {
         let mut bench = Bench::leader(4, 3, &[]);
         for line in ["transfer to n0", "transfer to n3"] {
-            assert!(matches!(bench.ask(line), Some(Answer::Refused(_))), "{line}");
+            assert!(matches!(bench.ask(line), Some(Answer::Failed(_))), "{line}");
         }
         assert!(matches!(bench.ask("transfer to n1"), Some(Answer::Done(_))));
     }

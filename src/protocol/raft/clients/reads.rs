@@ -6,9 +6,9 @@ use crate::Raft;
 use crate::collections::SortedMap;
 use crate::node::{Answer, Context, Effects, NodeId};
 use crate::note::Note;
-use crate::state::{Origin, PENDING_MAX, Read, Role, State, Wait};
+use crate::state::{Origin, PENDING_MAX, Read, Role, State};
 
-use super::answers::{reply, reply_after};
+use super::answers::reply;
 
 /// Handles a read on the leader. Returns whether a new heartbeat round is needed to confirm its leadership.
 pub fn begin(ctx: &Context<Raft>, state: &mut State, key: Arc<str>, origin: Origin, out: &mut Effects<Raft>) -> bool {
@@ -29,7 +29,7 @@ pub fn begin(ctx: &Context<Raft>, state: &mut State, key: Arc<str>, origin: Orig
     let index = if is_own { state.commit_index } else { state.log.last_index() };
     if has_lease(ctx, state) {
         out.note(Note::HasLease { key: Arc::clone(&key) });
-        enqueue(ctx, state, Read { key, origin, index, round: 0 });
+        state.reads.push(Read { key, origin, index, round: 0 });
         answer_confirmed(ctx, state, out);
         return false;
     }
@@ -41,17 +41,8 @@ pub fn begin(ctx: &Context<Raft>, state: &mut State, key: Arc<str>, origin: Orig
             state.read_rounds.retain(|_, first| round - *first < PENDING_MAX as u64);
         }
     }
-    enqueue(ctx, state, Read { key, origin, index, round });
+    state.reads.push(Read { key, origin, index, round });
     true
-}
-
-fn enqueue(ctx: &Context<Raft>, state: &mut State, read: Read) {
-    state.request_ids.keep(wait_of(&read), ctx.request_id);
-    state.reads.push(read);
-}
-
-fn wait_of(read: &Read) -> Wait {
-    Wait::Read { index: read.index, round: read.round }
 }
 
 /// The round that a follower's response to `round` confirms: that round, unless a pending read shares its id with an
@@ -109,9 +100,8 @@ fn answer_pending(ctx: &Context<Raft>, state: &mut State, out: &mut Effects<Raft
     for (read, is_ready) in reads.into_iter().zip(ready) {
         if is_ready {
             let answer = value(state, &read.key);
-            let wait = wait_of(&read);
             out.note(Note::Reads { key: read.key });
-            reply_after(wait, &mut state.request_ids, read.origin, answer, out);
+            reply(read.origin, answer, out);
         } else {
             state.reads.push(read);
         }
@@ -123,7 +113,7 @@ pub fn give_up(state: &mut State, out: &mut Effects<Raft>) {
     state.read_rounds = SortedMap::new();
     for read in std::mem::take(&mut state.reads) {
         let answer = Answer::failed("the leader stepped down before it confirmed the read");
-        reply_after(wait_of(&read), &mut state.request_ids, read.origin, answer, out);
+        reply(read.origin, answer, out);
     }
 }
 

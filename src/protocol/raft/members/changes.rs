@@ -6,9 +6,9 @@ use crate::clients::answers::{give_up_change, refuse};
 use crate::collections::SortedSet;
 use crate::elections::roles::become_follower;
 use crate::message::Change;
-use crate::node::{Context, Effects, NodeId, RequestId};
+use crate::node::{Context, Effects, NodeId};
 use crate::note::Note;
-use crate::state::{Changing, Origin, Progress, Role, State, Wait};
+use crate::state::{Changing, Origin, Progress, Role, State};
 use crate::storage::entry::{Command, Entry};
 use crate::storage::log::LOG_ENTRIES_MAX;
 
@@ -19,7 +19,7 @@ type Ctx = Context<Raft>;
 type Out = Effects<Raft>;
 
 /// The next entry to propose, and the client to answer when it is applied.
-type Proposed = (Option<(Origin, RequestId)>, Entry);
+type Proposed = (Option<Origin>, Entry);
 
 /// Starts a membership change. Returns its first entry, if that can be proposed immediately.
 pub fn begin(ctx: &Ctx, state: &mut State, origin: Origin, change: Change, out: &mut Out) -> Option<Proposed> {
@@ -30,7 +30,6 @@ pub fn begin(ctx: &Ctx, state: &mut State, origin: Origin, change: Change, out: 
     }
     give_up_change(state, "a later membership change has replaced it", out);
     state.changing = Some(Changing { change, origin });
-    state.request_ids.keep(Wait::Change, ctx.request_id);
     next_entry(ctx, state, out)
 }
 
@@ -112,7 +111,7 @@ fn next_entry(ctx: &Ctx, state: &mut State, out: &mut Out) -> Option<Proposed> {
     }
     let (members, is_last) = next_members(ctx, state)?;
     let finished = state.changing.take_if(|_| is_last);
-    let client = finished.map(|changing| (changing.origin, state.request_ids.take(&Wait::Change)));
+    let client = finished.map(|changing| changing.origin);
     track_members(ctx, state, &members);
     let members = Box::new(members);
     out.note(Note::ChangesMembers(members.clone()));
@@ -355,7 +354,7 @@ mod tests {
         bench.acknowledge(1, 2);
         assert_eq!(bench.ask("remove n1"), refused(ChangeError::IsChanging));
         assert!(
-            matches!(bench.ask("remove n3"), Some(Answer::Refused(_))),
+            matches!(bench.ask("remove n3"), Some(Answer::Failed(_))),
             "the client of the superseded change is answered"
         );
         assert_eq!(describe(&bench), "0 1 2");

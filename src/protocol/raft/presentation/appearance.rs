@@ -4,7 +4,7 @@ use crate::collections::SortedSet;
 use crate::node::NodeId;
 use crate::view::{Appearance, CellKind, ColumnStyle, Drawing, MessageShape, MessageStyle, NodeView, SequenceEntry};
 
-use super::script::format_entry;
+use super::script::format_command;
 use super::table::ENTRIES_SHOWN;
 use crate::Raft;
 use crate::message::Message;
@@ -38,7 +38,7 @@ pub fn drawing(node: &NodeView<'_, Raft>, column: &str) -> Option<Drawing> {
 
 /// The label of an entry in the table and in the picture.
 pub fn entry_label(entry: &Entry) -> String {
-    if entry.command == Command::Noop { "no-op".to_owned() } else { format_entry(entry) }
+    if entry.command == Command::Noop { "no-op".to_owned() } else { format_command(&entry.command) }
 }
 
 fn log(node: &NodeView<'_, Raft>) -> Drawing {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::script::{format_command, format_entry};
+use super::script::format_command;
 use crate::Raft;
 use crate::message::Request;
 use crate::numbers::Index;
@@ -56,7 +56,7 @@ pub fn evidence(receipt: &Receipt, node: &NodeView<'_, Raft>) -> Evidence {
     }
     let is_winner = |(at, other): &(Index, &Entry)| at <= commit_index && other.command != Command::Noop;
     Evidence::Displaced(match log.iter_from(*index).take(SEARCHED_MAX).find(is_winner) {
-        Some((_, winner)) => format!("the majority committed {} instead", format_entry(winner)),
+        Some((_, winner)) => format!("the majority committed {} instead", format_command(&winner.command)),
         None => "the majority went on without it".to_owned(),
     })
 }

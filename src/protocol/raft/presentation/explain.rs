@@ -3,7 +3,7 @@
 use crate::node::{Answer, NodeId, Roster};
 
 use super::narration::narrate;
-use super::script::{format_entry, write};
+use super::script::{format_command, write};
 use crate::message::Message;
 use crate::note::Note;
 
@@ -55,7 +55,8 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
             format!("{} in term {}", if response.vote_granted { "✓ yes" } else { "✗ no" }, response.term)
         }
         Message::AppendEntries(message) => {
-            let words: Vec<String> = message.entries.iter().take(ENTRIES_NAMED_MAX).map(format_entry).collect();
+            let words: Vec<String> =
+                message.entries.iter().take(ENTRIES_NAMED_MAX).map(|entry| format_command(&entry.command)).collect();
             let more = message.entries.len().saturating_sub(ENTRIES_NAMED_MAX);
             let entries = match (message.entries.is_empty(), more) {
                 (true, _) => "no entries".to_owned(),

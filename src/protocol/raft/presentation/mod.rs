@@ -15,16 +15,14 @@ use std::sync::Arc;
 
 use strum::VariantNames;
 
-use crate::clients::answers::AnswerTimer;
+use crate::clients::response::is_mismatch;
 use crate::node::{self, NodeId, Roster};
 use crate::view::{
     self, Appearance, Column, Domain, Drawing, Evidence, Exhibit, FactForm, MessageStyle, NodeView, Obstacle, Pace,
     Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips, RuntimeTraits, SearchStart,
     Warning, Workload,
 };
-use crate::{
-    Message, Note, Params, Raft, Request, RequestVote, RequestVoteResponse, Rules, State, Timer, properties, released,
-};
+use crate::{Message, Note, Params, Raft, Request, RequestVote, RequestVoteResponse, Rules, State, Timer, properties};
 
 impl Exhibit for Raft {
     const KEY: &'static str = "raft";
@@ -184,10 +182,8 @@ impl Exhibit for Raft {
             Timer::Sticky => "sticky".to_owned(),
             Timer::Lease(round) => format!("lease:{round}"),
             Timer::Transfer => "transfer".to_owned(),
-            Timer::Answer(number) => match AnswerTimer::decode(*number) {
-                AnswerTimer::Pending => "answer:pending".to_owned(),
-                AnswerTimer::Forwarded(ticket) => format!("answer:{ticket}"),
-            },
+            Timer::Pending => "answer:pending".to_owned(),
+            Timer::Forwarded(ticket) => format!("answer:{ticket}"),
             Timer::Saved(index) => format!("saved:{index}"),
         }
     }
@@ -200,10 +196,8 @@ impl Exhibit for Raft {
             Timer::Sticky => "leader stickiness".to_owned(),
             Timer::Lease(round) => format!("lease of round {round}"),
             Timer::Transfer => "transfer timeout".to_owned(),
-            Timer::Answer(number) => match AnswerTimer::decode(*number) {
-                AnswerTimer::Pending => "timeout of pending writes".to_owned(),
-                AnswerTimer::Forwarded(ticket) => format!("timeout of request {ticket}"),
-            },
+            Timer::Pending => "timeout of pending writes".to_owned(),
+            Timer::Forwarded(ticket) => format!("timeout of request {ticket}"),
             Timer::Saved(index) => format!("disk write of entry {index}"),
         }
     }
@@ -243,7 +237,7 @@ impl Exhibit for Raft {
     }
 
     fn is_failed_comparison(request: &Request, why: &str) -> bool {
-        released::is_mismatch(request, why)
+        is_mismatch(request, why)
     }
 
     fn takes_effect_once(request: &Request) -> bool {

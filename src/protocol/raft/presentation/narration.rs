@@ -1,6 +1,6 @@
 //! Narration of Raft's notes: the importance and phrase of each. See [`say`] for the template syntax.
 
-use super::script::{format_command, format_entry, write};
+use super::script::{format_command, write};
 use crate::Request;
 use crate::members::membership::Membership;
 use crate::node::{Importance, NodeId, Roster};
@@ -67,7 +67,7 @@ pub fn importance(note: &Note) -> Importance {
 pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
     let name_at = |index: Index| {
         let entry = state?.log.get(index)?;
-        Some(if entry.expected().is_some() { format_entry(entry) } else { command(&entry.command) })
+        Some(command(&entry.command))
     };
     let entry = |index: Index| name_at(index).unwrap_or_else(|| "the entry".to_owned());
     let voters = state.map(State::membership).filter(|it| !it.is_joint()).map_or(0, |it| it.voters.len());

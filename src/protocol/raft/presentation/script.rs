@@ -6,7 +6,7 @@ use crate::node::{NodeId, Roster};
 
 use crate::clients::client;
 use crate::message::{Change, Request};
-use crate::storage::entry::{ClientSession, Command, Entry};
+use crate::storage::entry::{ClientSession, Command};
 
 const EXPECTED: &str = "Write “write 1”, “write x=1”, “write x+=1”, “cas x 1 2”, each with an optional \
     client session like “as alice#1”, “read x”, “transfer to <node>”, “add <node>”, “learn <node>”, \
@@ -120,21 +120,14 @@ pub fn write(request: &Request, roster: &Roster) -> String {
     }
 }
 
-/// Formats an entry for the log column. A compare-and-set of `x` from 1 to 2 is `x=1->2`.
-pub fn format_entry(entry: &Entry) -> String {
-    match (&entry.command, entry.expected()) {
-        (Command::Write { key: Some(key), value }, Some(expected)) => format!("{key}={expected}->{value}"),
-        (command, _) => format_command(command),
-    }
-}
-
-/// Formats a command in script syntax.
+/// Formats a command as the log column shows it. A compare-and-set of `x` from 1 to 2 is `x=1->2`.
 pub fn format_command(command: &Command) -> String {
     match command {
         Command::Noop => "∅".to_owned(),
         Command::Write { key: Some(key), value } => format!("{key}={value}"),
         Command::Write { key: None, value } => value.to_string(),
         Command::Increase { key, by } => format!("{key}+={by}"),
+        Command::CompareAndSet { key, expected, value } => format!("{key}={expected}->{value}"),
         Command::Change(_) => "members".to_owned(),
     }
 }

@@ -4,7 +4,7 @@ use crate::collections::SortedSet;
 use crate::node::NodeId;
 use crate::view::{Column, Content, FactForm, NodeView, Pair, Relation, RequestForm, SearchStart};
 
-use super::script::{format_entry, write};
+use super::script::{format_command, write};
 use crate::Raft;
 use crate::numbers::Index;
 use crate::state::{Progress, Role};
@@ -407,7 +407,7 @@ fn log(node: &Node<'_>) -> Content {
         if index == node.state.commit_index + 1 && node.rules.commits() {
             text.push_str("┃ ");
         }
-        let word = format_entry(entry);
+        let word = format_command(&entry.command);
         text.push_str(&word);
         push_digits(&mut text, entry.term, '₀');
         text.push(' ');
@@ -468,11 +468,11 @@ fn waits(node: &Node<'_>) -> Content {
     let state = node.state;
     let entries = state.pending.iter().filter_map(|(index, pending)| {
         let entry = state.log.get(*index).filter(|entry| entry.term == pending.term);
-        entry.map(format_entry)
+        entry.map(|entry| format_command(&entry.command))
     });
     let reads = state.reads.iter().map(|read| format!("read {}", read.key));
-    let handed_on = state.handed_on.values().map(|request| write(request, node.roster));
-    Content::list(entries.chain(reads).chain(handed_on).collect(), "–")
+    let forwarded = state.forwarded.values().map(|client| write(&client.request, node.roster));
+    Content::list(entries.chain(reads).chain(forwarded).collect(), "–")
 }
 
 #[cfg(test)]

@@ -3,15 +3,15 @@
 use std::sync::Arc;
 
 use crate::Raft;
-use crate::clients::answers::{applied, reply, reply_after, stop_waiting};
+use crate::clients::answers::{applied, reply, stop_waiting};
 use crate::clients::reads;
 use crate::clients::response::UpdateResult;
 use crate::members::changes;
 use crate::message::Timer;
-use crate::node::{Answer, Context, Delay, Effects, RequestId};
+use crate::node::{Answer, Context, Delay, Effects};
 use crate::note::Note;
 use crate::numbers::Index;
-use crate::state::{Origin, Pending, Role, State, Wait};
+use crate::state::{Origin, Pending, Role, State};
 use crate::storage::disk::Applied;
 use crate::storage::entry::Entry;
 
@@ -22,21 +22,19 @@ type Ctx = Context<Raft>;
 type Out = Effects<Raft>;
 
 /// Appends an entry to the leader's log and replicates it. The client is answered when the entry is applied.
-pub fn propose(ctx: &Ctx, state: &mut State, client: Option<(Origin, RequestId)>, entry: Entry, out: &mut Out) {
+pub fn propose(ctx: &Ctx, state: &mut State, client: Option<Origin>, entry: Entry, out: &mut Out) {
     let term = entry.term;
     state.append(ctx, entry, out);
     let index = state.log.last_index();
     out.note(Note::Appends { index, term });
     match client {
-        Some((origin, id)) if ctx.rules.commits() => {
+        Some(origin) if ctx.rules.commits() => {
             if let Some(lost) = state.pending.insert(index, Pending { term, origin }) {
                 let why = "the entry was overwritten here, but may be committed elsewhere";
-                reply_after(Wait::Entry(index), &mut state.request_ids, lost.origin, Answer::unknown(why), out);
+                reply(lost.origin, Answer::unknown(why), out);
             }
-            state.request_ids.keep(Wait::Entry(index), id);
         }
-        Some((Origin::Here(request), id)) => out.reply_to(id, request, UpdateResult::Stored.into()),
-        Some((origin, _)) => reply(origin, UpdateResult::Stored.into(), out),
+        Some(origin) => reply(origin, UpdateResult::Stored.into(), out),
         None => {}
     }
     push(ctx, state, out);
@@ -111,7 +109,7 @@ fn apply_committed(state: &mut State, out: &mut Out) {
             Some(pending) => {
                 was_deposed |= state.role != Role::Leader || pending.term != state.current_term;
                 let answer = applied(&pending, entry, store.apply(entry));
-                reply_after(Wait::Entry(index), &mut state.request_ids, pending.origin, answer, out);
+                reply(pending.origin, answer, out);
             }
         }
     }

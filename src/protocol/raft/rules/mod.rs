@@ -124,7 +124,8 @@ rule_set! {
     use no_op;
     use client_sessions;
     use read_index;
-    use lease_read + reuse_read_id;
+    use lease_read;
+    use reuse_read_id;
     use pre_vote;
     use check_quorum;
     use leader_stickiness;

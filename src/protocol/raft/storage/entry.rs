@@ -7,9 +7,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::members::membership::Membership;
-use crate::node::fingerprint_of;
+use crate::node::{NodeId, fingerprint_of};
 use crate::numbers::{TERM_MAX, Term};
-use crate::released::WireCommand;
 
 /// Maximum length of a key, a value or a client name, in characters.
 pub const WORD_CHARS_MAX: usize = 40;
@@ -41,6 +40,15 @@ pub enum Command {
     },
     /// A new configuration, in effect from this entry on.
     Change(Box<Membership>),
+    /// Sets a key if it holds the expected value when the entry is applied.
+    CompareAndSet {
+        /// The key to compare and set.
+        key: Arc<str>,
+        /// The value that it has to hold.
+        expected: Arc<str>,
+        /// The new value.
+        value: Arc<str>,
+    },
 }
 
 impl Command {
@@ -63,9 +71,17 @@ pub struct ClientSession {
 }
 
 impl ClientSession {
+    /// Starts the name of a forwarding node's session. No client of a script can have such a name.
+    const FORWARDER: char = '#';
+
+    /// The session of a node that forwards a request for a client without one.
+    pub(crate) fn of_forwarder(node: NodeId, ticket: u64) -> Self {
+        Self { client: format!("{}{}", Self::FORWARDER, node.0).into(), serial: ticket }
+    }
+
     /// Whether this can be the first command of its session. A node's tickets also count requests without a session.
     pub(crate) fn may_begin(&self) -> bool {
-        self.serial <= 1 || self.is_of_forwarder()
+        self.serial <= 1 || self.client.starts_with(Self::FORWARDER)
     }
 }
 
@@ -79,38 +95,27 @@ pub struct Entry {
 
 /// The payload of an entry: its command and client session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "(WireCommand, Option<ClientSession>)", into = "(WireCommand, Option<ClientSession>)")]
+#[serde(from = "(Command, Option<ClientSession>)", into = "(Command, Option<ClientSession>)")]
 pub struct Proposal {
     /// The command to apply.
     pub command: Command,
     /// The client session, if the command has one.
     pub session: Option<ClientSession>,
-    pub(crate) expected: Option<Arc<str>>,
     /// The fingerprint of the other fields, cached because an entry is hashed in every log and on every disk.
     digest: u64,
 }
 
 impl From<(Command, Option<ClientSession>)> for Proposal {
     fn from((command, session): (Command, Option<ClientSession>)) -> Self {
-        let digest = fingerprint_of(&(&command, &session));
-        Self { command, session, expected: None, digest }
-    }
-}
-
-impl Proposal {
-    /// For a compare-and-set, the value that the key has to hold for the [`Command::Write`] to be carried out.
-    pub fn expected(&self) -> Option<&str> {
-        self.expected.as_deref()
-    }
-
-    pub(crate) fn compare_and_set(
-        key: Arc<str>,
-        expected: Arc<str>,
-        value: Arc<str>,
-        session: Option<ClientSession>,
-    ) -> Self {
-        let write = Self::from((Command::Write { key: Some(key), value }, session));
-        Self { digest: fingerprint_of(&(write.digest, &expected)), expected: Some(expected), ..write }
+        // Stores hold the digests of their logs, and nodes compare them, so their definition must not change.
+        let digest = match &command {
+            Command::CompareAndSet { key, expected, value } => {
+                let write = Command::Write { key: Some(Arc::clone(key)), value: Arc::clone(value) };
+                fingerprint_of(&(fingerprint_of(&(&write, &session)), expected))
+            }
+            _ => fingerprint_of(&(&command, &session)),
+        };
+        Self { command, session, digest }
     }
 }
 
@@ -133,17 +138,6 @@ impl Entry {
         Self { term, proposal: Arc::new(Proposal::from((command, session))) }
     }
 
-    /// An entry that sets `key` to `value` if it holds `expected` when the entry is applied.
-    pub fn compare_and_set(
-        term: Term,
-        key: Arc<str>,
-        expected: Arc<str>,
-        value: Arc<str>,
-        session: Option<ClientSession>,
-    ) -> Self {
-        Self { term, proposal: Arc::new(Proposal::compare_and_set(key, expected, value, session)) }
-    }
-
     /// Whether the entry is valid in a run with `nodes` nodes.
     pub fn is_sound(&self, nodes: usize) -> bool {
         let is_sound = match &self.command {
@@ -151,9 +145,10 @@ impl Entry {
             Command::Write { key, value } => key.as_deref().is_none_or(is_short) && is_short(value),
             Command::Increase { key, .. } => is_short(key),
             Command::Change(members) => members.is_sound(nodes),
+            Command::CompareAndSet { key, expected, value } => is_short(key) && is_short(expected) && is_short(value),
         };
         let is_named = self.session.as_ref().is_none_or(|session| is_short(&session.client));
-        is_sound && is_named && self.expected().is_none_or(is_short) && self.term <= TERM_MAX
+        is_sound && is_named && self.term <= TERM_MAX
     }
 }
 

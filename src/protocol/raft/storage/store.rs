@@ -177,12 +177,12 @@ impl Store {
 
     fn execute(&mut self, entry: &Entry, wants_result: bool) -> Option<Outcome> {
         let result = |outcome| wants_result.then_some(outcome);
-        let differs = |key: &str| {
-            entry.expected().is_some_and(|expected| self.value(key).map_or(Answer::EMPTY, |held| held) != expected)
-        };
         match &entry.command {
             Command::Noop | Command::Change(_) => result(Outcome::Nothing),
-            Command::Write { key: Some(key), .. } if differs(key) => result(Outcome::Nothing),
+            Command::CompareAndSet { key, expected, value } => {
+                let held = self.value(key).map_or(Answer::EMPTY, |held| held);
+                if held == &**expected { self.set(key, value, wants_result) } else { result(Outcome::Nothing) }
+            }
             Command::Write { key: Some(key), value } => self.set(key, value, wants_result),
             Command::Write { key: None, value } => self.set(&Arc::from(Command::PLAIN_KEY), value, wants_result),
             Command::Increase { key, by } => {

@@ -161,7 +161,7 @@ fn input() -> BoxedStrategy<Input> {
         12 => (node(), message()).prop_map(|(from, message)| Input::Message(from.0, message)),
         4 => prop::sample::select(timers).prop_map(Input::Timer),
         1 => number().prop_map(|round| Input::Timer(Timer::Lease(round))),
-        1 => number().prop_map(|ticket| Input::Timer(Timer::Answer(ticket))),
+        1 => number().prop_map(|ticket| Input::Timer(if ticket == 0 { Timer::Pending } else { Timer::Forwarded(ticket) })),
         1 => number().prop_map(|index| Input::Timer(Timer::Saved(index))),
         4 => request().prop_map(Input::Request),
         1 => Just(Input::Crash),
@@ -188,10 +188,10 @@ fn handle(bench: &mut Bench, event: &Event<Raft>) {
 }
 
 fn assert_is_bounded(bench: &Bench, steps: usize) {
-    let State { log, store, pending, reads, handed_on, .. } = &bench.state;
+    let State { log, store, pending, reads, forwarded, .. } = &bench.state;
     assert!(log.len() <= 8 * steps, "{} entries after {steps} steps", log.len());
     assert!(log.last_index() <= INDEX_MAX + LOG_ENTRIES_MAX, "{}", log.last_index());
-    assert!(pending.len() <= PENDING_MAX && reads.len() <= PENDING_MAX && handed_on.len() <= PENDING_MAX);
+    assert!(pending.len() <= PENDING_MAX && reads.len() <= PENDING_MAX && forwarded.len() <= PENDING_MAX);
     assert!(store.pairs().count() <= KEYS_MAX && store.clients().count() <= CLIENTS_MAX);
     assert!(bench.state.current_term <= TERM_MAX);
 }

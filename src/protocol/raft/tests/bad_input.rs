@@ -207,7 +207,7 @@ fn invalid_client_requests_are_refused() {
         let effects = bench.receive(1, Message::ClientRequest { ticket: 1, request });
         assert_eq!(bench.state, before);
         let refused = |message: &Message| {
-            matches!(message, Message::ClientResponse { ticket: 1, answer: crate::node::Answer::Refused(_) })
+            matches!(message, Message::ClientResponse { ticket: 1, answer: crate::node::Answer::Failed(_) })
         };
         assert!(sent(&effects).iter().all(|(to, message)| *to == 1 && refused(message)));
         assert_eq!(notes(&effects), [Note::BadRequest]);

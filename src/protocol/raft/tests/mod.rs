@@ -4,4 +4,4 @@ mod any_input;
 mod bad_input;
 pub mod fixture;
 mod plan;
-mod released;
+mod responses;

@@ -85,7 +85,7 @@ fn write(node: &mut Bench, value: &str) -> Vec<Effect<Raft>> {
 }
 
 fn values(node: &Bench) -> Vec<String> {
-    node.state.log.iter().map(|(_, entry)| script::format_entry(entry)).collect()
+    node.state.log.iter().map(|(_, entry)| script::format_command(&entry.command)).collect()
 }
 
 #[test]

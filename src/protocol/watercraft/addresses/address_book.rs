@@ -4,7 +4,7 @@ use crate::node::{Effects, NODES_MAX, NodeId};
 
 use super::address::{Address, REFUSALS_MAX};
 use crate::WaterCraft;
-use crate::message::Write;
+use crate::disk::Write;
 use crate::note::Note;
 use crate::state::State;
 

@@ -1,7 +1,6 @@
 //! State for replacing unreachable hosts: how often each host was replaced, and which nodes cannot reach the current
 //! one.
 
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -18,22 +17,13 @@ pub const ACCUSATION_TICKS: u8 = 12;
 pub type Counts = SortedMap<NodeId, u8>;
 
 /// A node's record of unreachable hosts.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Replaced {
     pub(crate) counts: Arc<Counts>,
     /// The nodes that cannot reach this node's host, each with the ticks until its report expires.
     pub(crate) missed_by: SortedMap<NodeId, u8>,
     /// The number of consecutive ticks for which the reports have reached the threshold.
     pub(crate) ticks: u16,
-}
-
-// The default value adds nothing to the hash, so runs that do not use this rule keep their recorded fingerprints.
-impl Hash for Replaced {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        if *self != Self::default() {
-            (&self.counts, &self.missed_by, self.ticks).hash(hasher);
-        }
-    }
 }
 
 impl Replaced {

@@ -5,10 +5,10 @@ use crate::node::{Connection, Context, Effects, NodeId};
 
 use crate::WaterCraft;
 use crate::addresses::address_book::remember;
+use crate::message::RegisterReport;
 use crate::message::{Message, Timer};
 use crate::note::Note;
 use crate::params::HostPolicy;
-use crate::released::{self, RegisterReport};
 use crate::state::{Meeting, PEERS_MAX, Peer, Phase, Previously, Role, State};
 
 /// Whether a new host and its peers have just met or already knew each other.
@@ -184,33 +184,23 @@ pub fn send(state: &State, to: NodeId, message: Message, out: &mut Effects<Water
     true
 }
 
-/// Sends on a specific connection.
-pub fn send_over(state: &State, target: (NodeId, Connection), message: Message, out: &mut Effects<WaterCraft>) {
-    send_encoded(state, target, released::encode(&message), out);
-}
-
 /// Sends to all connected peers except `but`. Returns the number of messages sent.
 pub fn broadcast(state: &State, message: &Message, but: Option<NodeId>, out: &mut Effects<WaterCraft>) -> u32 {
-    let encoded = released::encode(message);
     let mut sent = 0;
     for target in state.open().filter(|(node, _)| Some(*node) != but) {
-        send_encoded(state, target, encoded.clone(), out);
+        send_over(state, target, message.clone(), out);
         sent += 1;
     }
     sent
 }
 
-/// A peer list is preceded by the replacement counts, which the receiver needs to compute the host.
-fn send_encoded(
-    state: &State,
-    (to, over): (NodeId, Connection),
-    message: released::Message,
-    out: &mut Effects<WaterCraft>,
-) {
-    if matches!(message, released::Message::Peers(_) | released::Message::Intro { .. })
+/// Sends on a specific connection. A peer list is preceded by the replacement counts, which the receiver needs to
+/// compute the host.
+pub fn send_over(state: &State, (to, over): (NodeId, Connection), message: Message, out: &mut Effects<WaterCraft>) {
+    if matches!(message, Message::Peers(_) | Message::Intro { .. })
         && let Some(counts) = state.replaced.counts()
     {
-        out.send_over(to, over, released::encode(&Message::Replaced(counts)));
+        out.send_over(to, over, Message::Replaced(counts));
     }
     out.send_over(to, over, message);
 }

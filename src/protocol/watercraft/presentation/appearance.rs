@@ -30,7 +30,12 @@ pub fn appearance() -> Appearance {
 
 pub fn message_style(message: &Message) -> MessageStyle {
     let shape = match message {
-        Message::New | Message::Set { .. } => MessageShape::Request,
+        Message::New
+        | Message::Set { .. }
+        | Message::Change(_)
+        | Message::Propose(_)
+        | Message::AskReceipt(_)
+        | Message::Receipt(_) => MessageShape::Request,
         Message::Intro { .. } => MessageShape::Reply,
         Message::Ping { .. } => MessageShape::Heartbeat,
         Message::Peers(_) | Message::User(_) | Message::Register(_) | Message::Replaced(_) => MessageShape::Payload,

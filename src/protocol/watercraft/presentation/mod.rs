@@ -19,7 +19,7 @@ use crate::view::{
     PeerDiscovery, Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips, RuntimeTraits,
     SearchStart, Warning, Workload,
 };
-use crate::{Message, Note, Params, Request, Rules, State, Timer, WaterCraft, properties, released};
+use crate::{Message, Note, Params, Request, Rules, State, Timer, WaterCraft, properties};
 
 impl Exhibit for WaterCraft {
     const KEY: &'static str = "watercraft";
@@ -123,7 +123,11 @@ impl Exhibit for WaterCraft {
             Message::Peers(_) => "WC_PEERS",
             Message::User(_) => "WC_USER",
             // A member asks its host to set or delete a key of the register.
-            Message::Set { .. } => "WC_SET",
+            Message::Set { .. }
+            | Message::Change(_)
+            | Message::Propose(_)
+            | Message::AskReceipt(_)
+            | Message::Receipt(_) => "WC_SET",
             // A change that the host has applied, or the sender's complete register.
             Message::Register(_) => "WC_REGISTER",
             Message::Replaced(_) => "WC_REPLACED",
@@ -137,7 +141,11 @@ impl Exhibit for WaterCraft {
             Message::Ping { .. } => "ping",
             Message::Peers(_) => "peers",
             Message::User(_) => "text",
-            Message::Set { .. } => "set",
+            Message::Set { .. }
+            | Message::Change(_)
+            | Message::Propose(_)
+            | Message::AskReceipt(_)
+            | Message::Receipt(_) => "set",
             Message::Register(_) => "register",
             Message::Replaced(_) => "replaced",
         };
@@ -149,7 +157,7 @@ impl Exhibit for WaterCraft {
     }
 
     fn describe(message: &Message, roster: &Roster) -> String {
-        explain::describe(&released::decode(message.clone()), roster)
+        explain::describe(message, roster)
     }
 
     fn timer_word(timer: &Timer, roster: &Roster) -> String {

@@ -102,7 +102,7 @@ pub static COLUMNS: &[Column<WaterCraft>] = &[
         title: "Address book",
         help: "The addresses stored on the node’s disk.",
         is_durable: true,
-        cell: &|node| node.listed(node.disk.0.iter().copied()),
+        cell: &|node| node.listed(node.disk.shown_addresses()),
     },
 ];
 

@@ -75,6 +75,13 @@ rule_set! {
     use compare_lists;
     use repair_register;
     use notice_closed;
-    use replace_unreached_host + leave_silent_contact + await_first_ping + merge_registers + version_values
-        + count_starts + reunite_hosts + members_redial + leave_silent_dial;
+    use replace_unreached_host;
+    use leave_silent_contact;
+    use await_first_ping;
+    use merge_registers;
+    use version_values;
+    use count_starts;
+    use reunite_hosts;
+    use members_redial;
+    use leave_silent_dial;
 }

@@ -6,7 +6,6 @@
 //! The host reports the values that came before a change, but which its writer did not know yet. The writer then removes
 //! them with a further deletion. A set hides them meanwhile, and a deletion is answered only when they are gone.
 
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -65,7 +64,7 @@ struct Waiting {
 }
 
 /// A node's state as a writer.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Client {
     pub boot: Boot,
     pub starts: Starts,
@@ -77,21 +76,6 @@ pub struct Client {
     pub awaits_copy: bool,
     /// In a group, the updates that the current step has applied.
     pub journal: Option<Vec<Update>>,
-}
-
-// Without the rule this adds nothing to the hash, so older recordings keep their checksums.
-impl Hash for Client {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        if self.boot != Boot::First || self.latest.serial > 0 || self.awaits_copy {
-            (self.boot, &self.latest, &self.waiting, self.awaits_copy).hash(hasher);
-        }
-        if self.starts.count > 0 {
-            self.starts.hash(hasher);
-        }
-        if self.updates.is_used {
-            self.updates.hash(hasher);
-        }
-    }
 }
 
 impl Client {

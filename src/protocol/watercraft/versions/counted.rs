@@ -1,8 +1,6 @@
 //! The records of `updates_count_once`. A script's update appends a word, so a value shows which updates it has come
 //! from, and the check needs no versions.
 
-use std::hash::{Hash, Hasher};
-
 use serde::{Deserialize, Serialize};
 
 use crate::collections::SortedMap;
@@ -39,20 +37,11 @@ struct Log {
     may_lose: bool,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Counted {
     logs: SortedMap<String, Log>,
     /// The first node and key with a word too many, or whose host has dropped one.
     miscounted: Option<(NodeId, String)>,
-}
-
-// A run without updates keeps the fingerprints that stored runs have.
-impl Hash for Counted {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        if !self.logs.is_empty() {
-            (&self.logs, &self.miscounted).hash(hasher);
-        }
-    }
 }
 
 impl Counted {

@@ -21,6 +21,8 @@ use crate::users::held::Held;
 /// How many of the latest writers a copy remembers, besides those that still have a value in it. A copy that has been
 /// away for longer can bring back the values of the forgotten ones.
 pub const WRITERS_MAX: usize = 4_096;
+/// No run counts this far, and counting on from it cannot overflow.
+pub const COUNT_MAX: u64 = 1 << 53;
 
 /// One node between a start and a stop, as `NAME.NUMBER`, or after a restart as `NAME.NUMBER.START`.
 pub type Writer = Arc<str>;
@@ -53,6 +55,21 @@ pub struct Value {
     /// If two hosts have applied its change, the version from the later attempt counts.
     pub attempt: u64,
     pub text: Arc<str>,
+}
+
+impl ChangeId {
+    /// Whether a node can have made it.
+    pub(crate) fn is_valid(&self) -> bool {
+        (1..=COUNT_MAX).contains(&self.serial) && !self.writer.contains(' ')
+    }
+}
+
+impl Change {
+    /// Whether a node can have made its ids and counts.
+    pub(crate) fn is_valid(&self) -> bool {
+        let has_valid_ids = self.id.is_valid() && self.replaces.iter().all(ChangeId::is_valid);
+        has_valid_ids && self.id.writer.contains('.') && self.attempt <= COUNT_MAX
+    }
 }
 
 impl Value {

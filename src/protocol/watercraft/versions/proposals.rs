@@ -9,9 +9,9 @@ use super::history::{Change, ChangeId};
 use super::replication;
 use crate::WaterCraft;
 use crate::collections::SortedSet;
+use crate::message::RegisterReport;
 use crate::node::{Context, Effects, NodeId};
 use crate::note::Note;
-use crate::released::RegisterReport;
 use crate::state::{Role, State};
 use crate::users::held::Held;
 
@@ -29,6 +29,13 @@ pub struct Proposal {
 }
 
 impl Proposal {
+    /// Whether a node can have made it: it follows the serial `after`, and replaces all that it has seen, or only reads.
+    pub(crate) fn is_valid(&self) -> bool {
+        let Self { after, seen, change } = self;
+        let has_valid_ids = change.is_valid() && seen.iter().all(ChangeId::is_valid);
+        has_valid_ids && change.id.serial > *after && (change.replaces.is_empty() || change.replaces == *seen)
+    }
+
     pub fn has_seen(&self, register: &Held) -> bool {
         register.values_of(&self.change.key).iter().map(|value| &value.id).eq(&self.seen)
     }

@@ -3,12 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::WaterCraft;
-use crate::message::Addresses;
+use crate::disk::{Durable, Write};
 use crate::node::Effects;
-
-/// The write that advances the counter by one, to this number.
-#[derive(Clone, Copy, Debug)]
-pub struct CountStart(pub u32);
 
 /// The counter as one start sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -20,8 +16,8 @@ pub struct Starts {
 }
 
 impl Starts {
-    pub fn read(disk: &Addresses) -> Self {
-        Self { count: disk.start_count(), is_restart: !disk.0.is_empty(), is_counted: false }
+    pub fn read(disk: &Durable) -> Self {
+        Self { count: disk.starts, is_restart: !disk.is_empty(), is_counted: false }
     }
 
     /// The number of this start. The first call saves it.
@@ -29,7 +25,7 @@ impl Starts {
         if !self.is_counted {
             self.is_counted = true;
             self.count = self.count.wrapping_add(1);
-            out.save(CountStart(self.count).into());
+            out.save(Write::Started(self.count));
         }
         self.count
     }
@@ -42,7 +38,7 @@ mod tests {
 
     #[test]
     fn each_start_saves_the_next_number_in_one_write() {
-        let mut disk = Addresses::default();
+        let mut disk = Durable::default();
         for number in 1..300 {
             let (mut starts, mut out) = (Starts::read(&disk), Effects::new());
             assert_eq!(starts.is_restart, number > 1);

@@ -5,8 +5,8 @@ use super::undone::{Changes, RECORDS_MAX};
 use crate::message::{Register, Request, Update, WholeCopy};
 use crate::node::{Answer, NodeId, fingerprint_of};
 use crate::presentation::explain::describe_entries;
-use crate::released;
 use crate::users::held::Held;
+use crate::versions::texts as stored;
 
 /// The change that a writer with this copy would send.
 fn prepare(held: &Held, writer: &str, key: &str, value: Option<&str>) -> Change {
@@ -116,17 +116,14 @@ fn any_text_survives_the_wire_and_malformed_texts_are_rejected() {
         for value in [Some(text), None, Some(text)] {
             let made = change(&mut held, "a.1", text, value);
             let update = Update::Applied { base: 7, missed: made.replaces.clone(), change: made };
-            assert_eq!(released::read_update(released::write_update(&update)), update);
+            assert_eq!(stored::read_update(stored::write_update(&update)), update);
         }
         held.apply(&unaware);
-        assert_eq!(
-            released::read_copy(released::write_copy(&WholeCopy::of(&held))),
-            WholeCopy::Versioned(held.clone())
-        );
+        assert_eq!(stored::read_copy(stored::write_copy(&WholeCopy::of(&held))), WholeCopy::Versioned(held.clone()));
     }
     let read = |head: &str, text: &str| {
         let texts = Register::from([("".into(), head.into()), ("=x".into(), text.into())]);
-        let Update::Whole(copy) = released::read_update(texts.into()) else { panic!("{head} is no change") };
+        let Update::Whole(copy) = stored::read_update(texts.into()) else { panic!("{head} is no change") };
         copy.with_versions()
     };
     assert!(read("copy a.1 1 1", "a.1 1 1 1 2 é").is_some());

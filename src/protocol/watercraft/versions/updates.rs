@@ -285,3 +285,12 @@ fn give_up(open: Open, out: &mut Effects<WaterCraft>) {
     out.note(Note::GivesUpSet(open.proposal.change.key));
     out.reply_to(open.request_id.0, open.request, Answer::unknown(UNCONFIRMED));
 }
+
+impl From<GroupOutcome> for Answer {
+    fn from(outcome: GroupOutcome) -> Self {
+        Self::Done(match outcome {
+            GroupOutcome::Stale => "stale".to_owned(),
+            GroupOutcome::Applied { proposal_index } => proposal_index.to_string(),
+        })
+    }
+}

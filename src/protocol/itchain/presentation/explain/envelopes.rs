@@ -2,7 +2,7 @@
 
 use crate::agreement::membership::term_number;
 use crate::answers::format_transaction_id;
-use crate::ledger::network::{Greeting, Summary};
+use crate::ledger::network::Summary;
 use crate::message::{GivenUp, Leader, Listed, Message, Stage, StateId};
 use crate::node::Roster;
 use crate::view::count_of;
@@ -49,7 +49,7 @@ pub fn kind(message: &Message) -> &'static str {
         Message::VoteLeader { .. } => "VoteLeader",
         Message::UpdateLeader(_) => "UpdateLeader",
         // The sender's network: its founders, its size, and whether its chain has transactions.
-        Message::Transactions(_) if Greeting::from_message(message).is_some() => "Founders",
+        Message::Founders(_) => "Founders",
         Message::Transactions(_) => "SendTransactions",
         Message::Propose(_) => "Propose",
         // A vote for the block that was proposed to the sender.
@@ -75,7 +75,7 @@ pub fn label(message: &Message) -> &'static str {
         Message::LeaderDelivery(_) | Message::UpdateLeader(_) => "leader",
         Message::RequestVote { .. } => "vote?",
         Message::VoteLeader { .. } => "✓ yes",
-        Message::Transactions(_) if Greeting::from_message(message).is_some() => "founders",
+        Message::Founders(_) => "founders",
         Message::Transactions(_) => "tx",
         Message::Propose(_) => "Propose",
         Message::Vote { stage: Stage::Prevote, .. } => "Prevote",
@@ -91,9 +91,6 @@ pub fn label(message: &Message) -> &'static str {
 
 /// Describes a message's fields.
 pub fn describe(message: &Message, roster: &Roster) -> String {
-    if let Some(greeting) = Greeting::from_message(message) {
-        return network(&greeting.network, roster);
-    }
     let listed = |list: &[Listed]| {
         let names: Vec<&str> = list.iter().map(|listed| listed.id.map_or("(empty)", |id| roster.name(id))).collect();
         names.join(" ")
@@ -108,6 +105,7 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
         Message::PeerList(list) => listed(list),
         Message::LeaderDelivery(node) | Message::UpdateLeader(node) => leader(*node),
         Message::RequestVote { term } | Message::VoteLeader { term } => format!("term {}", term_number(*term)),
+        Message::Founders(greeting) => network(&greeting.network, roster),
         Message::Transactions(transactions) => {
             let mut words: Vec<String> = transactions
                 .iter()

@@ -30,10 +30,10 @@ fn history_of(lines: &[&str]) -> History {
             }
         };
         match answer {
-            Some("no") => history.answer(node, &request_of(asked), &Answer::Refused("no".to_owned())),
+            Some("no") => history.answer(node, &request_of(asked), &Answer::Failed("no".to_owned())),
             Some("?") => history.answer(node, &request_of(asked), &Answer::unknown("timeout")),
             Some(why) if why.contains(" is not ") => {
-                history.answer(node, &request_of(asked), &Answer::Refused(why.to_owned()));
+                history.answer(node, &request_of(asked), &Answer::Failed(why.to_owned()));
             }
             Some(result) => history.answer(node, &request_of(asked), &Answer::Done(result.to_owned())),
             None => {}

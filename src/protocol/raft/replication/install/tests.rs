@@ -105,7 +105,7 @@ fn a_client_is_answered_when_a_snapshot_covers_its_entry() {
     let mut bench = Bench::leader(4, 3, &[]);
     assert_eq!(bench.ask("write x=1"), None);
     let effects = bench.receive(1, Message::InstallSnapshot(Box::new(piece(0, 4, true))));
-    assert!(matches!(answer_of(&effects), Some(Answer::Refused(_))));
+    assert!(matches!(answer_of(&effects), Some(Answer::Failed(_))));
     assert!(bench.state.pending.is_empty());
     assert!(notes(&effects).contains(&Note::InstallsSnapshot { leader: NodeId(1), last: 9 }));
 }
@@ -172,5 +172,5 @@ fn taking_a_snapshot_reports_the_first_index_and_applies_nothing() {
     assert_eq!(bench.state.log.first_index(), 3);
     assert!(!effects.iter().any(|effect| matches!(effect, Effect::Apply(_))));
     let again = bench.ask("compact up to 2");
-    assert!(matches!(again, Some(Answer::Refused(_))), "nothing is left to compact: {again:?}");
+    assert!(matches!(again, Some(Answer::Failed(_))), "nothing is left to compact: {again:?}");
 }
