@@ -34,14 +34,14 @@ mod wasm_step {
     impl crate::protocol::Visitor for Start<'_> {
         type Out = Result<Stepped, String>;
 
-        fn visit<P: crate::view::Exhibit>(self) -> Self::Out {
+        fn visit<P: crate::view::Describe>(self) -> Self::Out {
             start::<P>(self.0, None)
         }
     }
 
     fn start_built_in(module: &str, config: &str) -> Result<Stepped, String> {
         #[cfg(feature = "watercraft")]
-        if module == <consensus_lab_watercraft::Group as crate::view::Exhibit>::KEY {
+        if module == <consensus_lab_watercraft::Group as crate::view::Describe>::DESCRIPTION.key {
             return start::<consensus_lab_watercraft::Group>(config, None);
         }
         crate::protocol::visit(module, Start(config)).ok_or_else(|| format!("This module does not have “{module}”."))?

@@ -55,7 +55,7 @@ pub mod checker {
 
     /// The start states that a built-in module offers to searches.
     pub fn openings(module: &str) -> &'static [SearchStart] {
-        registry().info(module).map_or(&[], |info| info.openings)
+        registry().info(module).map_or(&[], |info| info.search_starts)
     }
 
     /// Gives one of the engine's searches a constructor without a registry.

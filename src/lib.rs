@@ -5,7 +5,7 @@
 //! | to | use |
 //! |---|---|
 //! | write a protocol | [`node::Protocol`], with [`node::Event`], [`node::Effect`] and [`node::Answer`]; [`rule_set!`] for its rules; [`collections`] for deterministic maps and sets |
-//! | show it, and state its properties | [`view::Exhibit`] |
+//! | show it, and state its properties | [`view::Describe`] |
 //! | let scripts name it | [`Registry`]; [`protocol::registry`] has the built-in ones; [`export_wasm!`] makes a module for the page |
 //! | test with a script | [`lab::open`] and [`lab::Lab`], as below |
 //! | test with random runs | [`lab::swarm`] |

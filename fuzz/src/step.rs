@@ -7,7 +7,7 @@ use consensus_lab::node::{
     Context, Disk, Effect, Event, NodeId, Observation, Protocol, Roster, rules_of_bits, start, step,
 };
 use consensus_lab::protocol::{Visitor, cards, visit};
-use consensus_lab::view::{Exhibit, NodeView, SheetRows};
+use consensus_lab::view::{Describe, NodeView, SheetRows, lists};
 use serde::Deserialize;
 
 use super::anything::Decisions;
@@ -63,7 +63,7 @@ struct Play<'b>(Source<'b>);
 impl Visitor for Play<'_> {
     type Out = ();
 
-    fn visit<P: Exhibit>(mut self) {
+    fn visit<P: Describe>(mut self) {
         let mut roster = Roster::default();
         let nodes: Vec<NodeId> = ["a", "b", "c", "d"].iter().filter_map(|name| roster.add(name).ok()).collect();
         assert_eq!(nodes.len(), usize::from(NODES));
@@ -83,7 +83,7 @@ impl Visitor for Play<'_> {
                         match effect {
                             Effect::Save(write) => disk.apply(write),
                             Effect::Note(note) => _ = P::explain(&note, ctx.me, &ctx.roster),
-                            Effect::Send { message, .. } => _ = P::describe(&message, &ctx.roster),
+                            Effect::Send { message, .. } => _ = P::DESCRIPTION.messages.describe(&message, &ctx.roster),
                             _ => {}
                         }
                     }
@@ -98,22 +98,26 @@ impl Visitor for Play<'_> {
 }
 
 /// Formats an event in every way that the page does.
-fn describe<P: Exhibit>(event: &Event<P>, roster: &Roster) {
+fn describe<P: Describe>(event: &Event<P>, roster: &Roster) {
     match event {
-        Event::Message { message, .. } => _ = (P::kind(message), P::describe(message, roster)),
-        Event::Timer(timer) => _ = (P::timer_word(timer, roster), P::timer_title(timer, roster)),
-        Event::Request(request) => _ = P::write_request(request, roster),
+        Event::Message { message, .. } => {
+            _ = (P::DESCRIPTION.messages.kind(message), P::DESCRIPTION.messages.describe(message, roster))
+        }
+        Event::Timer(timer) => {
+            _ = (P::DESCRIPTION.timers.timer_word(timer, roster), P::DESCRIPTION.timers.timer_title(timer, roster))
+        }
+        Event::Request(request) => _ = P::DESCRIPTION.requests.write_request(request, roster),
         Event::Connected { .. } | Event::Disconnected { .. } => {}
     }
 }
 
 /// Renders everything that the page shows of a node.
-fn show<P: Exhibit>(ctx: &Context<P>, state: &P::State, disk: &P::Durable) {
+fn show<P: Describe>(ctx: &Context<P>, state: &P::State, disk: &P::Durable) {
     let (roster, rules, params) = (&*ctx.roster, &ctx.rules, &ctx.params);
     let showing = NodeView { me: ctx.me, state, disk, roster, rules, params };
-    P::columns().iter().for_each(|column| _ = (column.cell)(&showing));
-    for relation in P::relations() {
+    lists::columns::<P>().iter().for_each(|column| _ = (column.cell)(&showing));
+    for relation in lists::relations::<P>() {
         roster.ids().for_each(|other| _ = (relation.pair)(&showing, other));
     }
-    P::sheets().iter().for_each(|sheet| (sheet.rows)(&showing, &mut SheetRows::new(ROWS_MAX)));
+    lists::sheets::<P>().iter().for_each(|sheet| (sheet.rows)(&showing, &mut SheetRows::new(ROWS_MAX)));
 }

@@ -8,8 +8,8 @@ use crate::node::{
 };
 use crate::system_model::SystemModel;
 use crate::view::{
-    Appearance, Column, ColumnInfo, Domain, Exhibit, FactForm, ItemInfo, Proof, RequestForm, RoleInfo, SearchStart,
-    Sheet, SheetColumn, SheetInfo, Tolerance, Workload,
+    Appearance, Column, ColumnInfo, Describe, Domain, FactForm, ItemInfo, Proof, RequestForm, RoleInfo, SearchStart,
+    Sheet, SheetColumn, SheetInfo, Tolerance, Workload, lists,
 };
 
 /// When a property must hold: a [`Requirement`] without its timeout.
@@ -58,7 +58,7 @@ pub struct SometimesInfo {
     pub is_declared: bool,
 }
 
-/// Everything that a protocol declares about itself. Each field is the [`Exhibit`] or [`RuleSet`] item of that name
+/// Everything that a protocol declares about itself. Each field is the [`Describe`] or [`RuleSet`] item of that name
 /// unless its comment says otherwise.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -72,7 +72,7 @@ pub struct ProtocolInfo {
     #[doc(hidden)]
     pub tolerance: Option<Tolerance>,
     /// The convergence timeout with the default parameters.
-    pub patience_ms: u64,
+    pub convergence_timeout_ms: u64,
     pub columns: Vec<ColumnInfo>,
     pub appearance: Appearance,
     pub column_domain: fn(&str) -> Domain,
@@ -85,7 +85,7 @@ pub struct ProtocolInfo {
     pub is_symmetric: bool,
     pub requests: &'static [RequestForm],
     pub roles: &'static [RoleInfo],
-    pub openings: &'static [SearchStart],
+    pub search_starts: &'static [SearchStart],
     pub facts: &'static [FactForm],
     pub workload: Workload,
     pub kinds: &'static [&'static str],
@@ -106,46 +106,46 @@ pub struct ProtocolInfo {
 
 impl ProtocolInfo {
     /// The description of `P`.
-    pub fn of<P: Exhibit>() -> Self {
+    pub fn of<P: Describe>() -> Self {
         Self {
-            relations: P::relations()
+            relations: lists::relations::<P>()
                 .iter()
                 .map(|one| ItemInfo { id: one.id, title: one.title, help: one.help })
                 .collect(),
-            appearance: P::appearance(),
-            sheets: P::sheets().iter().map(sheet_info).collect(),
-            openings: P::openings(),
-            facts: P::facts(),
+            appearance: (P::DESCRIPTION.appearance)(),
+            sheets: lists::sheets::<P>().iter().map(sheet_info).collect(),
+            search_starts: lists::search_starts::<P>(),
+            facts: P::DESCRIPTION.facts,
             ..Self::vocabulary::<P>()
         }
     }
 
     /// Only what scripts can name. The tables that it leaves out point to code, which then need not be linked.
-    pub(crate) fn vocabulary<P: Exhibit>() -> Self {
+    pub(crate) fn vocabulary<P: Describe>() -> Self {
         let params = P::Params::default();
         Self {
-            key: P::KEY,
-            title: P::TITLE,
-            summary: P::SUMMARY,
-            welcome: P::WELCOME,
-            proof: P::PROOF,
-            tolerance: P::TOLERANCE,
-            patience_ms: P::patience_ms(&params),
-            columns: P::columns().iter().map(column_info).collect(),
+            key: P::DESCRIPTION.key,
+            title: P::DESCRIPTION.title,
+            summary: P::DESCRIPTION.summary,
+            welcome: P::DESCRIPTION.welcome,
+            proof: P::DESCRIPTION.proof,
+            tolerance: P::DESCRIPTION.tolerance,
+            convergence_timeout_ms: (P::DESCRIPTION.convergence_timeout_ms)(&params),
+            columns: lists::columns::<P>().iter().map(column_info).collect(),
             appearance: Appearance::new(&[]),
-            column_domain: P::column_domain,
+            column_domain: P::DESCRIPTION.column_domain,
             relations: Vec::new(),
             sheets: Vec::new(),
             properties: P::properties().iter().map(PropertyInfo::from).collect(),
             sometimes: P::sometimes().iter().map(|it| (it.property, it.title)).collect(),
             is_symmetric: P::IS_SYMMETRIC,
-            requests: P::requests(),
-            roles: P::roles(),
-            openings: &[],
+            requests: P::DESCRIPTION.requests.requests(),
+            roles: P::DESCRIPTION.roles,
+            search_starts: &[],
             facts: &[],
-            workload: P::workload(),
-            kinds: P::kinds(),
-            note_kinds: P::note_kinds(),
+            workload: P::DESCRIPTION.workload,
+            kinds: P::DESCRIPTION.messages.kinds(),
+            note_kinds: P::DESCRIPTION.notes.note_kinds(),
             rules: P::Rules::cards(),
             own_len: P::Rules::own_len(),
             presets: P::Rules::presets(),
@@ -153,7 +153,10 @@ impl ProtocolInfo {
             params: params.cards(),
             try_param: |id, value| P::Params::default().set(id, value),
             try_request: |words, roster| {
-                P::read_request(words, roster).map(|request| P::write_request(&request, roster))
+                P::DESCRIPTION
+                    .requests
+                    .read_request(words, roster)
+                    .map(|request| P::DESCRIPTION.requests.write_request(&request, roster))
             },
             loaded: None,
         }
@@ -195,9 +198,9 @@ impl ProtocolInfo {
     }
 }
 
-fn column_info<P: Exhibit>(column: &Column<P>) -> ColumnInfo {
+fn column_info<P: Describe>(column: &Column<P>) -> ColumnInfo {
     let Column { id, title, help, is_durable, .. } = *column;
-    ColumnInfo { id, title, help, is_durable, is_detail: P::detail_columns().contains(&id) }
+    ColumnInfo { id, title, help, is_durable, is_detail: lists::detail_columns::<P>().contains(&id) }
 }
 
 fn sheet_info<P: Protocol>(sheet: &Sheet<P>) -> SheetInfo {

@@ -1,6 +1,6 @@
 //! The traits that a protocol implements, and the registry through which the Consensus Lab finds it.
 //!
-//! A protocol implements [`node::Protocol`] (its behaviour) and [`view::Exhibit`] (its presentation) and is added to a
+//! A protocol implements [`node::Protocol`] (its behaviour) and [`view::Describe`] (its presentation) and is added to a
 //! [`registry::Registry`]. The simulator, the checker and the scenario language are written against [`model`] and
 //! compiled once, for [`erased::Erased`], which forwards to whichever registered protocol a script names.
 //!

@@ -1,9 +1,9 @@
 //! A protocol as the simulator and the engine see it.
 //!
-//! [`Protocol`] and [`Exhibit`] have functions without an argument, such as `columns()`, and types with a `Default`.
+//! [`Protocol`] and [`Describe`] have functions without an argument, such as `columns()`, and types with a `Default`.
 //! Only a protocol that is known at compile time can provide those. In [`Model`] and [`Presentation`] every function
 //! takes one of the protocol's values instead, so that [`Erased`](crate::erased::Erased) can implement them by asking
-//! that value. Every `Protocol` is a `Model` and every `Exhibit` a `Presentation`; nothing else can implement them.
+//! that value. Every `Protocol` is a `Model` and every `Describe` a `Presentation`; nothing else can implement them.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -17,8 +17,8 @@ use crate::node::{
 use crate::registry::Registry;
 use crate::system_model::{Part, SystemModel};
 use crate::view::{
-    Assessment, Content, Diagram, Drawing, Evidence, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, Receipt,
-    RequestInfo, RoundTrips, RunView, SheetRows, Warning,
+    Assessment, Content, Describe, Diagram, Drawing, Evidence, InFlight, MessageStyle, Narration, NodeView, Pair,
+    Receipt, RequestInfo, RoundTrips, RunView, SheetRows, Warning, lists,
 };
 
 pub(crate) mod sealed {
@@ -262,42 +262,43 @@ impl<P: Protocol> Model for P {
     }
 }
 
-/// Passes to `$define` the functions of [`Exhibit`] that take one of the protocol's values and otherwise only plain
+/// Passes to `$define` the functions of [`Describe`] that take one of the protocol's values and otherwise only plain
 /// data. They are forwarded in the same way on every layer between the engine and a protocol.
 macro_rules! value_functions {
     ($define:ident) => {
         $define! {
-            fn explain(note: &Note, me: NodeId, roster: &Roster) -> String;
-            fn note_kind(note: &Note) -> &'static str;
-            fn kind(message: &Message) -> &'static str;
-            fn label(message: &Message) -> String;
-            fn message_style(message: &Message) -> MessageStyle;
-            fn is_timeout(timer: &Timer) -> bool;
-            fn describe(message: &Message, roster: &Roster) -> String;
-            fn timer_word(timer: &Timer, roster: &Roster) -> String;
-            fn timer_title(timer: &Timer, roster: &Roster) -> String;
-            fn takes_effect_once(request: &Request) -> bool;
-            fn is_read(request: &Request) -> bool;
-            fn is_failed_comparison(request: &Request, why: &str) -> bool;
-            fn key_of(request: &Request) -> Option<Arc<str>>;
-            fn held_after(request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>>;
-            fn write_request(request: &Request, roster: &Roster) -> String;
+            notes: fn note_kind(note: &Note) -> &'static str;
+            messages: fn kind(message: &Message) -> &'static str;
+            messages: fn label(message: &Message) -> String;
+            messages: fn message_style(message: &Message) -> MessageStyle;
+            timers: fn is_timeout(timer: &Timer) -> bool;
+            messages: fn describe(message: &Message, roster: &Roster) -> String;
+            timers: fn timer_word(timer: &Timer, roster: &Roster) -> String;
+            timers: fn timer_title(timer: &Timer, roster: &Roster) -> String;
+            key_value_model: fn takes_effect_once(request: &Request) -> bool;
+            key_value_model: fn is_read(request: &Request) -> bool;
+            key_value_model: fn is_failed_comparison(request: &Request, why: &str) -> bool;
+            key_value_model: fn key_of(request: &Request) -> Option<Arc<str>>;
+            key_value_model: fn held_after(request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>>;
+            messages: fn fields_json(message: &Message) -> String;
+            requests: fn request_in_words(request: &Request, roster: &Roster) -> Option<String>;
+            requests: fn write_request(request: &Request, roster: &Roster) -> String;
         }
     };
 }
 pub(crate) use value_functions;
 
 macro_rules! declare {
-    ($(fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
-        #[doc = concat!("See [`Exhibit::", stringify!($name), "`].")]
+    ($($field:ident: fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
+        #[doc = concat!("See [`Description::", stringify!($field), "`](crate::view::Description::", stringify!($field), ").")]
         fn $name($value: &Self::$kind $(, $arg: $type)*) -> $out;
     )*};
 }
 
 macro_rules! forward {
-    ($(fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
+    ($($field:ident: fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
         fn $name($value: &P::$kind $(, $arg: $type)*) -> $out {
-            P::$name($value $(, $arg)*)
+            P::DESCRIPTION.$field.$name($value $(, $arg)*)
         }
     )*};
 }
@@ -312,9 +313,9 @@ pub trait Presentation: Model {
     fn info(rules: &Self::Rules) -> Arc<ProtocolInfo>;
     /// The content of a node's cell in a column.
     fn cell(node: &NodeView<'_, Self>, column: usize) -> Content;
-    /// See [`Exhibit::drawing`].
+    /// See [`Description::drawing`](crate::view::Description::drawing).
     fn drawing(node: &NodeView<'_, Self>, column: &str) -> Option<Drawing>;
-    /// See [`Exhibit::diagrams`].
+    /// See [`Description::diagrams`](crate::view::Description::diagrams).
     fn diagrams(rules: &Self::Rules, run: &RunView<'_, Self>) -> Vec<Diagram>;
     /// The cell of a relation for `node` and `other`.
     fn pair(node: &NodeView<'_, Self>, relation: usize, other: NodeId) -> Pair;
@@ -322,23 +323,19 @@ pub trait Presentation: Model {
     fn rows(node: &NodeView<'_, Self>, sheet: usize, rows: &mut SheetRows);
     #[doc(hidden)]
     fn health(cluster: ClusterView<'_, Self>, in_flight: InFlight<'_>) -> Option<Assessment>;
-    /// See [`Exhibit::warnings`].
+    /// See [`Description::warnings`](crate::view::Description::warnings).
     fn warnings(rules: &Self::Rules, params: &Self::Params, trips: &RoundTrips) -> Vec<Warning>;
-    /// See [`Exhibit::read_request`].
+    /// See [`RequestFormat::read_request`](crate::view::RequestFormat::read_request).
     ///
     /// # Errors
     /// A message that says what was expected.
     fn read_request(rules: &Self::Rules, words: &[&str], roster: &Roster) -> Result<Self::Request, String>;
-    /// See [`Exhibit::narrate`].
-    fn narrate(note: &Self::Note, state: Option<&Self::State>, roster: &Roster) -> Option<Phrase>;
-    /// See [`Exhibit::outranks`].
+    /// See [`Narrator::narrate`](crate::view::Narrator::narrate).
+    fn narrate(note: &Self::Note, state: Option<&Self::State>, roster: &Roster) -> Narration;
+    /// See [`Narrator::outranks`](crate::view::Narrator::outranks).
     fn outranks(later: &Self::Note, first: &Self::Note) -> bool;
-    /// See [`Exhibit::client_of`].
+    /// See [`KeyValueModel::client_of`](crate::view::KeyValueModel::client_of).
     fn client_of(request: &Self::Request) -> Option<&str>;
-    #[doc(hidden)]
-    fn request_in_words(_request: &Self::Request, _roster: &Roster) -> Option<String> {
-        None
-    }
     #[doc(hidden)]
     fn request_info(_request: &Self::Request, _node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
         None
@@ -347,14 +344,10 @@ pub trait Presentation: Model {
     fn evidence(_receipt: &Receipt, _node: &NodeView<'_, Self>, _notes: &[&Self::Note]) -> Evidence {
         Evidence::Absent
     }
-    #[doc(hidden)]
-    fn fields_json(_message: &Self::Message) -> String {
-        String::new()
-    }
     value_functions!(declare);
 }
 
-impl<P: Exhibit> Presentation for P {
+impl<P: Describe> Presentation for P {
     fn defaults(_: &Registry, _: &str) -> Option<(P::Rules, P::Params)> {
         Some(Default::default())
     }
@@ -362,49 +355,43 @@ impl<P: Exhibit> Presentation for P {
         Arc::new(ProtocolInfo::of::<P>())
     }
     fn cell(node: &NodeView<'_, P>, column: usize) -> Content {
-        (P::columns()[column].cell)(node)
+        (lists::columns::<P>()[column].cell)(node)
     }
     fn drawing(node: &NodeView<'_, P>, column: &str) -> Option<Drawing> {
-        P::drawing(node, column)
+        (P::DESCRIPTION.drawing)(node, column)
     }
     fn diagrams(_: &P::Rules, run: &RunView<'_, P>) -> Vec<Diagram> {
-        P::diagrams(run)
+        (P::DESCRIPTION.diagrams)(run)
     }
     fn pair(node: &NodeView<'_, P>, relation: usize, other: NodeId) -> Pair {
-        (P::relations()[relation].pair)(node, other)
+        (lists::relations::<P>()[relation].pair)(node, other)
     }
     fn rows(node: &NodeView<'_, P>, sheet: usize, rows: &mut SheetRows) {
-        (P::sheets()[sheet].rows)(node, rows);
+        (lists::sheets::<P>()[sheet].rows)(node, rows);
     }
     fn health(cluster: ClusterView<'_, P>, in_flight: InFlight<'_>) -> Option<Assessment> {
-        P::health(&cluster, in_flight)
+        (P::DESCRIPTION.health)(&cluster, in_flight)
     }
     fn warnings(rules: &P::Rules, params: &P::Params, trips: &RoundTrips) -> Vec<Warning> {
-        P::warnings(rules, params, trips)
+        (P::DESCRIPTION.warnings)(rules, params, trips)
     }
     fn read_request(_: &P::Rules, words: &[&str], roster: &Roster) -> Result<P::Request, String> {
-        P::read_request(words, roster)
+        P::DESCRIPTION.requests.read_request(words, roster)
     }
-    fn narrate(note: &P::Note, state: Option<&P::State>, roster: &Roster) -> Option<Phrase> {
-        P::narrate(note, state, roster)
+    fn narrate(note: &P::Note, state: Option<&P::State>, roster: &Roster) -> Narration {
+        P::DESCRIPTION.notes.narrate(note, state, roster)
     }
     fn outranks(later: &P::Note, first: &P::Note) -> bool {
-        P::outranks(later, first)
+        P::DESCRIPTION.notes.outranks(later, first)
     }
     fn client_of(request: &P::Request) -> Option<&str> {
-        P::client_of(request)
-    }
-    fn request_in_words(request: &P::Request, roster: &Roster) -> Option<String> {
-        P::request_in_words(request, roster)
+        P::DESCRIPTION.key_value_model.client_of(request)
     }
     fn request_info(request: &P::Request, node: Option<&NodeView<'_, P>>) -> Option<RequestInfo> {
-        P::request_info(request, node)
+        P::DESCRIPTION.requests.request_info(request, node)
     }
     fn evidence(receipt: &Receipt, node: &NodeView<'_, P>, notes: &[&P::Note]) -> Evidence {
-        P::evidence(receipt, node, notes)
-    }
-    fn fields_json(message: &P::Message) -> String {
-        P::fields_json(message)
+        P::DESCRIPTION.requests.evidence(receipt, node, notes)
     }
     value_functions!(forward);
 }

@@ -8,7 +8,7 @@ use crate::info::ProtocolInfo;
 use crate::loaded::Deferred;
 use crate::module::{Module, ProtocolSummary, Transport};
 use crate::remote::{self, Host, RemoteCall, RemoteError};
-use crate::view::Exhibit;
+use crate::view::Describe;
 
 /// Encodes a call to a node that runs in a worker.
 pub type WriteCall = fn(&RemoteCall<Erased>) -> Vec<u8>;
@@ -29,12 +29,14 @@ pub struct Registration {
 
 impl Registration {
     /// The protocol `P` under its own key, directly on the simulated network.
-    pub fn of<P: Exhibit>() -> Self {
-        Self::new::<P>(const { &Module { key: P::KEY, protocol: P::KEY, transport: Transport::Direct } })
+    pub fn of<P: Describe>() -> Self {
+        Self::new::<P>(
+            const { &Module { key: P::DESCRIPTION.key, protocol: P::DESCRIPTION.key, transport: Transport::Direct } },
+        )
     }
 
     /// The protocol `P` as this module, for example over another transport.
-    pub fn new<P: Exhibit>(module: &'static Module) -> Self {
+    pub fn new<P: Describe>(module: &'static Module) -> Self {
         Self {
             write_call: Some(erased::write_call::<P>),
             open_host: Some(remote::host::<P>),
@@ -43,13 +45,13 @@ impl Registration {
     }
 
     /// A protocol whose nodes cannot run in workers. No serialization code is linked.
-    pub fn local<P: Exhibit>(module: &'static Module) -> Self {
+    pub fn local<P: Describe>(module: &'static Module) -> Self {
         let info = Some(Arc::new(ProtocolInfo::of::<P>()));
         Self { info, protocol: Some(erased::erase::<P>()), ..Self::absent(module) }
     }
 
     /// A protocol whose scripts can be read and completed, but not run.
-    pub fn vocabulary<P: Exhibit>(module: &'static Module) -> Self {
+    pub fn vocabulary<P: Describe>(module: &'static Module) -> Self {
         Self { info: Some(Arc::new(ProtocolInfo::vocabulary::<P>())), ..Self::absent(module) }
     }
 
@@ -59,7 +61,7 @@ impl Registration {
     }
 
     /// A protocol that was [loaded at run time](crate::loaded), with `P` as the type of its values.
-    pub fn loaded<P: Exhibit>(module: &'static Module, info: ProtocolInfo) -> Self {
+    pub fn loaded<P: Describe>(module: &'static Module, info: ProtocolInfo) -> Self {
         Self { info: Some(Arc::new(info)), ..Self::new::<P>(module) }
     }
 
@@ -86,7 +88,7 @@ impl Registry {
 
     /// Adds the protocol `P` under its own key.
     #[must_use]
-    pub fn with<P: Exhibit>(self) -> Self {
+    pub fn with<P: Describe>(self) -> Self {
         self.with_registration(Registration::of::<P>())
     }
 

@@ -93,7 +93,8 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     info.proof = Proof { ask: &it.proof.request.0, shows: &it.proof.expect.0, nodes_min };
     let counts_restarted = it.workload.ends_with_proof == Some(false);
     info.tolerance = it.proof.down.map(|down| Tolerance { counts_restarted, ..Tolerance::of(down) });
-    info.patience_ms = base.patience_ms - DIRECT.patience_ms + it.convergence_ms.map_or(DIRECT.patience_ms, u64::from);
+    info.convergence_timeout_ms =
+        base.convergence_timeout_ms - DIRECT.convergence_timeout_ms + it.convergence_ms.map_or(DIRECT.convergence_timeout_ms, u64::from);
     info.column_domain = |_| Domain::Any;
     info.group_of = |_| "";
     info.presets = &[];
@@ -153,7 +154,7 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
 
     let asks = keep(defaults::requests(it).into_iter().map(|request| &*request.leak()));
     let steps = if asks.is_empty() { &[] } else { defaults::STEPS };
-    let fresh = SearchStart { asks, steps, script: defaults::script(it).leak(), ..base.openings[0] };
+    let fresh = SearchStart { asks, steps, script: defaults::script(it).leak(), ..base.search_starts[0] };
     // Over sockets there is no message to deliver by hand before a socket has opened.
     let starts = it.starts.iter().filter(|start| base.kinds.is_empty() || !start.script.contains(" deliver "));
     let starts = keep(starts.map(|start| SearchStart {
@@ -167,7 +168,7 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
         },
         window_ms: start.window_ms.map_or(fresh.window_ms, u64::from),
     }));
-    info.openings = if starts.is_empty() { keep([fresh]) } else { starts };
+    info.search_starts = if starts.is_empty() { keep([fresh]) } else { starts };
     let workload = &it.workload;
     let mut actions: Vec<_> = workload.actions.iter().map(|(weight, line)| (u32::from(*weight), &*line.0)).collect();
     if actions.is_empty() {

@@ -363,6 +363,16 @@ impl Params {
 }
 
 impl ParamSet for Params {
+    fn gaps(&self) -> Option<consensus_lab_api::loaded::Gaps> {
+        let description = self.code.description();
+        let gap = |start, slots| Gap { start, len: slots - start };
+        let properties = gap(description.properties.len() + 1, crate::protocol::PROPERTY_SLOTS);
+        Some(consensus_lab_api::loaded::Gaps {
+            columns: gap(description.columns.len(), crate::limits::COLUMNS_MAX),
+            properties,
+        })
+    }
+
     fn cards(&self) -> Vec<ParamInfo> {
         let description = self.code.description();
         let params = description.params.iter().zip(&*self.values).enumerate();

@@ -12,7 +12,7 @@ pub use consensus_lab_sockets as pocket;
 #[cfg(any(feature = "watercraft", feature = "watercraft-sockets"))]
 pub use consensus_lab_watercraft as watercraft;
 
-use crate::view::Exhibit;
+use crate::view::Describe;
 use crate::{Registration, Registry};
 
 /// Code that needs the type of a built-in protocol which is known only by its key. See [`visit`].
@@ -20,7 +20,7 @@ pub trait Visitor {
     /// The result.
     type Out;
     /// Runs with the protocol that the key names.
-    fn visit<P: Exhibit>(self) -> Self::Out;
+    fn visit<P: Describe>(self) -> Self::Out;
 }
 
 /// The keys of all built-in protocols, whether or not this build includes them.
@@ -98,8 +98,8 @@ mod tests {
 
     impl Visitor for Key {
         type Out = &'static str;
-        fn visit<P: Exhibit>(self) -> Self::Out {
-            P::KEY
+        fn visit<P: Describe>(self) -> Self::Out {
+            P::DESCRIPTION.key
         }
     }
 
@@ -118,7 +118,7 @@ mod tests {
         struct Rules;
         impl Visitor for Rules {
             type Out = (usize, usize);
-            fn visit<P: Exhibit>(self) -> Self::Out {
+            fn visit<P: Describe>(self) -> Self::Out {
                 (P::Rules::own_len(), P::Rules::cards().len())
             }
         }

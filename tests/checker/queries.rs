@@ -2,7 +2,7 @@
 
 use consensus_lab::check::Doubt;
 use consensus_lab::lab::checker::{
-    Counterexample, Ending, FrameTime, KnowledgeTable, Query, Roads, Search, SearchStatus, knowers,
+    Counterexample, Ending, FrameTime, KnowledgeTable, Query, Alternatives, Search, SearchStatus, search_knowledge,
 };
 use consensus_lab::scenario::{measure, read};
 
@@ -154,7 +154,7 @@ fn some_alternatives_to_a_step_still_fail() {
     let before = found.lines[1].before.clone().expect("time does not advance");
     let moment = Some(FrameTime { frame: before.frame, time_ms: before.time_ms });
     let asked = Query { script: found.script, moment, steps: before.steps, ..Query::default() };
-    let mut roads = Roads::new(&asked).expect("the query is valid");
+    let mut roads = Alternatives::new(&asked).expect("the query is valid");
     while !roads.advance() {}
     let (failing, safe): (Vec<_>, Vec<_>) = roads.known().roads.into_iter().partition(|road| road.found.is_some());
     // Spending the last timeout on node a again leaves none for a rival.
@@ -174,7 +174,7 @@ fn knowledge(script: &str, time_ms: u64, facts: &[&str]) -> KnowledgeTable {
         states: Some(5_000),
         ..raft(&[], &[("timers", 1)])
     };
-    let mut search = knowers(&asked).expect("the query is valid");
+    let mut search = search_knowledge(&asked).expect("the query is valid");
     while !search.advance() {}
     search.known().clone()
 }

@@ -11,7 +11,7 @@ use consensus_lab::node::{
 };
 use consensus_lab::protocol::raft::Raft;
 use consensus_lab::timeline::Cursor;
-use consensus_lab::view::Exhibit;
+use consensus_lab::view::Describe;
 use consensus_lab::world::{Action, WorldConfig};
 
 use super::mc_raft::McRaft;

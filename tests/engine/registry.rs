@@ -9,7 +9,7 @@ use consensus_lab::node::{Context, Delay, Effects, Event, Protocol};
 use consensus_lab::protocol::raft::Raft;
 use consensus_lab::protocol::watercraft::WaterCraft;
 use consensus_lab::scenario::{Scenario, measure, play, read, read_with};
-use consensus_lab::view::Exhibit;
+use consensus_lab::view::{Describe, Description};
 use consensus_lab::{Registry, protocol};
 use serde::{Deserialize, Serialize};
 
@@ -77,7 +77,7 @@ impl Drop for Counted {
     }
 }
 
-/// Each node sends its count to all others every 100 ms. It uses every default of `Exhibit`.
+/// Each node sends its count to all others every 100 ms. It uses every default of `Describe`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Gossip;
 
@@ -108,8 +108,8 @@ impl Protocol for Gossip {
     }
 }
 
-impl Exhibit for Gossip {
-    const KEY: &'static str = "gossip";
+impl Describe for Gossip {
+    const DESCRIPTION: Description<Self> = Description::new("gossip");
 }
 
 #[test]

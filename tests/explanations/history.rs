@@ -63,7 +63,11 @@ impl Frame {
     /// The protocol's sentence for each note.
     pub fn sentences(&self) -> Vec<String> {
         let Some(node) = self.step.node else { return Vec::new() };
-        self.step.notes.iter().map(|note| Erased::explain(note, node, self.world.roster())).collect()
+        self.step
+            .notes
+            .iter()
+            .map(|note| Erased::narrate(note, None, self.world.roster()).sentence(node, self.world.roster()))
+            .collect()
     }
 }
 

@@ -405,7 +405,7 @@ fn notes_like(run: &Run, event: &Event) -> Vec<Fact> {
     let mut facts = Vec::new();
     for frame in run.history.all() {
         for (index, note) in frame.step.notes.iter().enumerate() {
-            let phrase = Erased::narrate(note, None, frame.world.roster());
+            let phrase = Erased::narrate(note, None, frame.world.roster()).phrase();
             if phrase.is_some_and(|phrase| phrase.parts()[0] == event.phrase.parts()[0]) {
                 let (at_ms, node) = (frame.step.at_ms, frame.step.node);
                 facts.push(Fact { frame: frame.number, at_ms, node, source: Source::Note(index) });

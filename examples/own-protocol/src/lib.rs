@@ -91,13 +91,19 @@ fn one_leader(cluster: &ClusterView<'_, Election>) -> Finding<Election> {
     if cells.len() < 2 { Finding::Holds } else { Finding::Broken { why: "another node leads too".into(), cells } }
 }
 
-impl Exhibit for Election {
-    const KEY: &'static str = "election";
+impl Describe for Election {
+    const DESCRIPTION: Description<Self> = Description {
+        columns: &[Column {
+            id: "role",
+            title: "Role",
+            help: "Whether it has a majority.",
+            is_durable: false,
+            cell: &role,
+        }],
+        ..Description::new("election")
+    };
+}
 
-    fn columns() -> &'static [Column<Self>] {
-        fn role(node: &NodeView<'_, Election>) -> Content {
-            if node.state.is_leader { Content::word("leader").toned("leader") } else { Content::word("follower") }
-        }
-        &[Column { id: "role", title: "Role", help: "Whether it has a majority.", is_durable: false, cell: &role }]
-    }
+fn role(node: &NodeView<'_, Election>) -> Content {
+    if node.state.is_leader { Content::word("leader").toned("leader") } else { Content::word("follower") }
 }

@@ -15,21 +15,21 @@ use crate::node::{
 };
 use crate::system_model::Part;
 use crate::view::{
-    Assessment, Content, Diagram, Drawing, Evidence, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, Receipt,
-    RequestInfo, RoundTrips, RunView, SheetRows, Warning,
+    Assessment, Content, Describe, Diagram, Drawing, Evidence, InFlight, MessageStyle, Narration, NodeView, Pair,
+    Receipt, RequestInfo, RoundTrips, RunView, SheetRows, Warning,
 };
 
 pub(super) struct Adapter<P>(pub PhantomData<fn() -> P>);
 
 macro_rules! forward {
-    ($(fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
+    ($($field:ident: fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
         fn $name(&self, $value: &Value $(, $arg: $type)*) -> $out {
-            P::$name($value.get::<P, _>() $(, $arg)*)
+            P::DESCRIPTION.$field.$name($value.get::<P, _>() $(, $arg)*)
         }
     )*};
 }
 
-impl<P: Exhibit> DynProtocol for Adapter<P> {
+impl<P: Describe> DynProtocol for Adapter<P> {
     fn defaults(&self, info: Arc<ProtocolInfo>) -> (Rules, Value) {
         let loaded = info.loaded.as_ref().and_then(|loaded| loaded.defaults().downcast().ok());
         let (rules, params): (P::Rules, P::Params) = loaded.map_or_else(Default::default, |pair| *pair);
@@ -126,13 +126,13 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
         P::observed_fingerprint(state.get::<P, _>())
     }
     fn size_allowance_ms(&self, switches: &Rules, params: &Value, property: usize, nodes: usize) -> u64 {
-        let params = params.get::<P, _>();
-        let slot = P::gaps(params).map_or(property, |gaps| gaps.properties.slot(property));
+        let params: &P::Params = params.get::<P, _>();
+        let slot = params.gaps().map_or(property, |gaps| gaps.properties.slot(property));
         P::size_allowance_ms(rules::<P>(switches), params, slot, nodes)
     }
     fn timeout_ms(&self, params: &Value, property: usize) -> u64 {
-        let params = params.get::<P, _>();
-        <P as Model>::timeout_ms(params, P::gaps(params).map_or(property, |gaps| gaps.properties.slot(property)))
+        let params: &P::Params = params.get::<P, _>();
+        <P as Model>::timeout_ms(params, params.gaps().map_or(property, |gaps| gaps.properties.slot(property)))
     }
     fn is_reached(&self, cluster: ClusterView<'_, Erased>, condition: usize) -> bool {
         <P as Model>::is_reached(cluster_view(cluster), condition)
@@ -145,7 +145,7 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     ) -> (Vec<Finding<Erased>>, Option<Groups>) {
         let before: Vec<Finding<P>> = since.map_or_else(Vec::new, |(_, before)| before.iter().map(finding).collect());
         let cluster = cluster_view::<P>(cluster);
-        if let Some(Gaps { properties: gap, .. }) = P::gaps(cluster.params) {
+        if let Some(Gaps { properties: gap, .. }) = cluster.params.gaps() {
             let (mut findings, groups) =
                 <P as Model>::check(cluster, None, &|slot| gap.index(slot).is_some_and(is_asked));
             findings.drain(gap.start..gap.start + gap.len);
@@ -156,13 +156,13 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     }
     fn cell(&self, node: &NodeView<'_, Erased>, column: usize) -> Content {
         let node = node_view::<P>(node);
-        <P as Presentation>::cell(&node, P::gaps(node.params).map_or(column, |gaps| gaps.columns.slot(column)))
+        <P as Presentation>::cell(&node, node.params.gaps().map_or(column, |gaps| gaps.columns.slot(column)))
     }
     fn drawing(&self, node: &NodeView<'_, Erased>, column: &str) -> Option<Drawing> {
-        P::drawing(&node_view(node), column)
+        (P::DESCRIPTION.drawing)(&node_view(node), column)
     }
     fn diagrams(&self, run: &RunView<'_, Erased>) -> Vec<Diagram> {
-        P::diagrams(&run_view(run))
+        (P::DESCRIPTION.diagrams)(&run_view(run))
     }
     fn pair(&self, node: &NodeView<'_, Erased>, relation: usize, other: NodeId) -> Pair {
         <P as Presentation>::pair(&node_view(node), relation, other)
@@ -171,35 +171,29 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
         <P as Presentation>::rows(&node_view(node), sheet, rows);
     }
     fn health(&self, cluster: ClusterView<'_, Erased>, in_flight: InFlight<'_>) -> Option<Assessment> {
-        P::health(&cluster_view(cluster), in_flight)
+        (P::DESCRIPTION.health)(&cluster_view(cluster), in_flight)
     }
     fn warnings(&self, switches: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning> {
-        P::warnings(rules::<P>(switches), params.get::<P, _>(), trips)
+        (P::DESCRIPTION.warnings)(rules::<P>(switches), params.get::<P, _>(), trips)
     }
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String> {
-        P::read_request(words, roster).map(Value::new::<P, _>)
+        P::DESCRIPTION.requests.read_request(words, roster).map(Value::new::<P, _>)
     }
-    fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Option<Phrase> {
-        P::narrate(note.get::<P, _>(), state.map(|state| state.get::<P, _>()), roster)
+    fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Narration {
+        P::DESCRIPTION.notes.narrate(note.get::<P, _>(), state.map(|state| state.get::<P, _>()), roster)
     }
     fn outranks(&self, later: &Value, first: &Value) -> bool {
-        P::outranks(later.get::<P, _>(), first.get::<P, _>())
+        P::DESCRIPTION.notes.outranks(later.get::<P, _>(), first.get::<P, _>())
     }
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str> {
-        P::client_of(request.get::<P, _>())
-    }
-    fn request_in_words(&self, request: &Value, roster: &Roster) -> Option<String> {
-        P::request_in_words(request.get::<P, _>(), roster)
+        P::DESCRIPTION.key_value_model.client_of(request.get::<P, _>())
     }
     fn request_info(&self, request: &Value, node: Option<&NodeView<'_, Erased>>) -> Option<RequestInfo> {
-        P::request_info(request.get::<P, _>(), node.map(node_view).as_ref())
+        P::DESCRIPTION.requests.request_info(request.get::<P, _>(), node.map(node_view).as_ref())
     }
     fn evidence(&self, receipt: &Receipt, node: &NodeView<'_, Erased>, notes: &[&Value]) -> Evidence {
         let notes: Vec<&P::Note> = notes.iter().map(|note| note.get::<P, _>()).collect();
-        P::evidence(receipt, &node_view(node), &notes)
-    }
-    fn fields_json(&self, message: &Value) -> String {
-        P::fields_json(message.get::<P, _>())
+        P::DESCRIPTION.requests.evidence(receipt, &node_view(node), &notes)
     }
     value_functions!(forward);
 }

@@ -3,17 +3,17 @@
 use super::{Erased, Rules, Timer, Value};
 use crate::node::{ClusterView, Context, Effect, Effects, Event, Finding};
 use crate::remote::{self, RemoteCall};
-use crate::view::{Exhibit, NodeView, RunView};
+use crate::view::{Describe, NodeView, RunView};
 
-pub(super) fn rules<P: Exhibit>(rules: &Rules) -> &P::Rules {
+pub(super) fn rules<P: Describe>(rules: &Rules) -> &P::Rules {
     rules.switches.get::<P, _>()
 }
 
-pub(super) fn context<P: Exhibit>(ctx: &Context<Erased>) -> Context<P> {
+pub(super) fn context<P: Describe>(ctx: &Context<Erased>) -> Context<P> {
     ctx.for_protocol(rules::<P>(&ctx.rules).clone(), ctx.params.get::<P, P::Params>().clone())
 }
 
-pub(super) fn event<P: Exhibit>(event: Event<Erased>) -> Event<P> {
+pub(super) fn event<P: Describe>(event: Event<Erased>) -> Event<P> {
     match event {
         Event::Message { from, over, message } => Event::Message { from, over, message: message.take::<P, _>() },
         Event::Connected { peer, over } => Event::Connected { peer, over },
@@ -23,7 +23,7 @@ pub(super) fn event<P: Exhibit>(event: Event<Erased>) -> Event<P> {
     }
 }
 
-pub(super) fn cluster_view<P: Exhibit>(cluster: ClusterView<'_, Erased>) -> ClusterView<'_, P> {
+pub(super) fn cluster_view<P: Describe>(cluster: ClusterView<'_, Erased>) -> ClusterView<'_, P> {
     ClusterView {
         running: cluster.running.into_iter().map(|(node, state)| (node, state.get::<P, _>())).collect(),
         reaches: cluster.reaches,
@@ -36,7 +36,7 @@ pub(super) fn cluster_view<P: Exhibit>(cluster: ClusterView<'_, Erased>) -> Clus
     }
 }
 
-pub(super) fn node_view<'a, P: Exhibit>(node: &NodeView<'a, Erased>) -> NodeView<'a, P> {
+pub(super) fn node_view<'a, P: Describe>(node: &NodeView<'a, Erased>) -> NodeView<'a, P> {
     NodeView {
         me: node.me,
         state: node.state.get::<P, _>(),
@@ -47,7 +47,7 @@ pub(super) fn node_view<'a, P: Exhibit>(node: &NodeView<'a, Erased>) -> NodeView
     }
 }
 
-pub(super) fn run_view<'a, P: Exhibit>(run: &RunView<'a, Erased>) -> RunView<'a, P> {
+pub(super) fn run_view<'a, P: Describe>(run: &RunView<'a, Erased>) -> RunView<'a, P> {
     RunView {
         roster: run.roster,
         nodes: run.nodes.iter().map(node_view).collect(),
@@ -56,7 +56,7 @@ pub(super) fn run_view<'a, P: Exhibit>(run: &RunView<'a, Erased>) -> RunView<'a,
     }
 }
 
-pub(super) fn finding<P: Exhibit>(finding: &Finding<Erased>) -> Finding<P> {
+pub(super) fn finding<P: Describe>(finding: &Finding<Erased>) -> Finding<P> {
     let note = |why: &Value| why.get::<P, P::Note>().clone();
     match finding {
         Finding::Holds => Finding::Holds,
@@ -65,7 +65,7 @@ pub(super) fn finding<P: Exhibit>(finding: &Finding<Erased>) -> Finding<P> {
     }
 }
 
-pub(super) fn erase_finding<P: Exhibit>(finding: Finding<P>) -> Finding<Erased> {
+pub(super) fn erase_finding<P: Describe>(finding: Finding<P>) -> Finding<Erased> {
     match finding {
         Finding::Holds => Finding::Holds,
         Finding::Unchecked { why } => Finding::Unchecked { why: Value::new::<P, _>(why) },
@@ -73,7 +73,7 @@ pub(super) fn erase_finding<P: Exhibit>(finding: Finding<P>) -> Finding<Erased> 
     }
 }
 
-pub(super) fn erase_effects<P: Exhibit>(effects: Effects<P>, out: &mut Effects<Erased>) {
+pub(super) fn erase_effects<P: Describe>(effects: Effects<P>, out: &mut Effects<Erased>) {
     let timer = |timer: P::Timer| Timer(Value::new::<P, _>(timer));
     for effect in effects {
         out.push(match effect {
@@ -91,7 +91,7 @@ pub(super) fn erase_effects<P: Exhibit>(effects: Effects<P>, out: &mut Effects<E
 }
 
 /// Encodes a call for a worker, whose host is typed.
-pub(crate) fn write_call<P: Exhibit>(call: &RemoteCall<Erased>) -> Vec<u8> {
+pub(crate) fn write_call<P: Describe>(call: &RemoteCall<Erased>) -> Vec<u8> {
     remote::write_call(&match call {
         RemoteCall::Context(ctx) => RemoteCall::<P>::Context(context(ctx)),
         RemoteCall::Start(disk) => RemoteCall::Start(disk.get::<P, P::Durable>().clone()),

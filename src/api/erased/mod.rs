@@ -22,8 +22,8 @@ use crate::node::{
 use crate::registry::Registry;
 use crate::system_model::{Part, SystemModel};
 use crate::view::{
-    Assessment, Content, Diagram, Drawing, Evidence, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, Receipt,
-    RequestInfo, RoundTrips, RunView, SheetRows, Warning,
+    Assessment, Content, Describe, Diagram, Drawing, Evidence, InFlight, MessageStyle, Narration, NodeView, Pair,
+    Receipt, RequestInfo, RoundTrips, RunView, SheetRows, Warning,
 };
 
 pub(crate) use convert::write_call;
@@ -34,7 +34,7 @@ pub use value::{Memory, Rules, Timer, Value};
 pub struct Erased;
 
 macro_rules! declare {
-    ($(fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
+    ($($field:ident: fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
         fn $name(&self, $value: &Value $(, $arg: $type)*) -> $out;
     )*};
 }
@@ -84,18 +84,16 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn health(&self, cluster: ClusterView<'_, Erased>, in_flight: InFlight<'_>) -> Option<Assessment>;
     fn warnings(&self, rules: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning>;
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String>;
-    fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Option<Phrase>;
+    fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Narration;
     fn outranks(&self, later: &Value, first: &Value) -> bool;
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str>;
-    fn request_in_words(&self, request: &Value, roster: &Roster) -> Option<String>;
     fn request_info(&self, request: &Value, node: Option<&NodeView<'_, Erased>>) -> Option<RequestInfo>;
     fn evidence(&self, receipt: &Receipt, node: &NodeView<'_, Erased>, notes: &[&Value]) -> Evidence;
-    fn fields_json(&self, message: &Value) -> String;
     value_functions!(declare);
 }
 
 /// The trait object for `P`. The adapter has no data, so nothing is allocated.
-pub(crate) fn erase<P: Exhibit>() -> &'static dyn DynProtocol {
+pub(crate) fn erase<P: Describe>() -> &'static dyn DynProtocol {
     &adapter::Adapter::<P>(PhantomData)
 }
 
@@ -226,7 +224,7 @@ impl Model for Erased {
 }
 
 macro_rules! forward {
-    ($(fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
+    ($($field:ident: fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
         fn $name($value: &Self::$kind $(, $arg: $type)*) -> $out {
             $value.protocol().$name($value $(, $arg)*)
         }
@@ -268,7 +266,7 @@ impl Presentation for Erased {
         }
         rules.switches.protocol().read_request(words, roster)
     }
-    fn narrate(note: &Value, state: Option<&Memory>, roster: &Roster) -> Option<Phrase> {
+    fn narrate(note: &Value, state: Option<&Memory>, roster: &Roster) -> Narration {
         note.protocol().narrate(note, state, roster)
     }
     fn outranks(later: &Value, first: &Value) -> bool {
@@ -277,17 +275,11 @@ impl Presentation for Erased {
     fn client_of(request: &Value) -> Option<&str> {
         request.protocol().client_of(request)
     }
-    fn request_in_words(request: &Value, roster: &Roster) -> Option<String> {
-        request.protocol().request_in_words(request, roster)
-    }
     fn request_info(request: &Value, node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
         request.protocol().request_info(request, node)
     }
     fn evidence(receipt: &Receipt, node: &NodeView<'_, Self>, notes: &[&Value]) -> Evidence {
         node.params.protocol().evidence(receipt, node, notes)
-    }
-    fn fields_json(message: &Value) -> String {
-        message.protocol().fields_json(message)
     }
     value_functions!(forward);
 }

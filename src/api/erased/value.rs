@@ -16,7 +16,7 @@ use std::sync::Arc;
 use super::{DynProtocol, erase};
 use crate::info::ProtocolInfo;
 use crate::node::Data;
-use crate::view::Exhibit;
+use crate::view::Describe;
 
 const OWN_VALUE: &str = "a value is only given to the protocol that made it";
 
@@ -32,7 +32,7 @@ pub(super) trait Comparable: Object {
 /// A value of type `T` that belongs to the protocol `P`.
 struct Slot<P, T>(T, PhantomData<P>);
 
-impl<P: Exhibit, T: Data> Object for Slot<P, T> {
+impl<P: Describe, T: Data> Object for Slot<P, T> {
     fn protocol(&self) -> &'static dyn DynProtocol {
         erase::<P>()
     }
@@ -42,7 +42,7 @@ impl<P: Exhibit, T: Data> Object for Slot<P, T> {
     }
 }
 
-impl<P: Exhibit, T: Data> Comparable for Slot<P, T> {
+impl<P: Describe, T: Data> Comparable for Slot<P, T> {
     fn equals(&self, other: &dyn Any) -> bool {
         other.downcast_ref::<Self>().is_some_and(|other| self.0 == other.0)
     }
@@ -55,7 +55,7 @@ macro_rules! erased_value {
         pub struct $name(Rc<dyn $object>);
 
         impl $name {
-            pub(super) fn new<P: Exhibit, T: Data>(value: T) -> Self {
+            pub(super) fn new<P: Describe, T: Data>(value: T) -> Self {
                 Self(Rc::new(Slot::<P, T>(value, PhantomData)))
             }
 
@@ -63,11 +63,11 @@ macro_rules! erased_value {
                 self.0.protocol()
             }
 
-            pub(super) fn get<P: Exhibit, T: Data>(&self) -> &T {
+            pub(super) fn get<P: Describe, T: Data>(&self) -> &T {
                 &(&*self.0 as &dyn Any).downcast_ref::<Slot<P, T>>().expect(OWN_VALUE).0
             }
 
-            pub(super) fn get_mut<P: Exhibit, T: Data>(&mut self) -> &mut T {
+            pub(super) fn get_mut<P: Describe, T: Data>(&mut self) -> &mut T {
                 if Rc::strong_count(&self.0) > 1 {
                     *self = Self::new::<P, T>(self.get::<P, T>().clone());
                 }
@@ -104,14 +104,14 @@ erased_value! {
 impl Memory {
     /// The typed value, if it is one of this protocol and type.
     #[doc(hidden)]
-    pub fn typed<P: Exhibit, T: Data>(&self) -> Option<&T> {
+    pub fn typed<P: Describe, T: Data>(&self) -> Option<&T> {
         (&*self.0 as &dyn Any).downcast_ref::<Slot<P, T>>().map(|slot| &slot.0)
     }
 }
 
 impl Value {
     /// The typed value, copied only if it is shared.
-    pub(super) fn take<P: Exhibit, T: Data>(self) -> T {
+    pub(super) fn take<P: Describe, T: Data>(self) -> T {
         let slot = (self.0 as Rc<dyn Any>).downcast::<Slot<P, T>>().expect(OWN_VALUE);
         Rc::try_unwrap(slot).map_or_else(|shared| shared.0.clone(), |slot| slot.0)
     }

@@ -57,6 +57,11 @@ pub trait ParamSet: Data + Default {
     /// # Errors
     /// The parameter is unknown or the value is invalid. The parameters are then unchanged.
     fn set(&mut self, id: &str, value: &str) -> Result<(), ParamError>;
+
+    /// The unused columns and properties of a protocol that is [loaded at run time](crate::loaded).
+    fn gaps(&self) -> Option<crate::loaded::Gaps> {
+        None
+    }
 }
 
 /// For protocols without parameters.

@@ -1,10 +1,12 @@
-//! Presentation: the [`Exhibit`] trait, which defines how a protocol is displayed and scripted, and the plain data
+//! Presentation: a protocol's [`Description`], which says how it is displayed and scripted, and the plain data
 //! types (frames, tables, rows, cells) that the page and the terminal render. That data is ready to display: texts are
 //! formatted and node ids are resolved to names.
 
 mod appearance;
+mod description;
 mod diagram;
 mod domain;
+mod formats;
 mod frame;
 mod health;
 mod phrase;
@@ -17,20 +19,18 @@ mod verbs;
 mod warning;
 mod workload;
 
-use std::any::Any;
-use std::fmt::Debug;
-use std::sync::Arc;
-
 use serde::Serialize;
 
 use crate::model::Model;
-use crate::node::{ClusterView, NodeId, Protocol, Roster};
+use crate::node::{NodeId, Protocol, Roster};
 
 pub use appearance::{
     Appearance, CellKind, ColumnStyle, Drawing, MessageShape, MessageStyle, RowDrawings, SequenceEntry,
 };
+pub use description::{ComputedLists, Describe, Description, lists};
 pub use diagram::{ByteSpan, Diagram, DiagramBlock, DiagramBody, DiagramPhase, RunView, Transit, TreeNode};
 pub use domain::Domain;
+pub use formats::{KeyValueModel, MessageFormat, Narration, Narrator, RequestFormat, TimerFormat};
 pub use frame::{
     ActiveFault, BranchInfo, Card, Cell, Change, Choice, ClientCall, ColumnInfo, CutLink, EnvelopeInfo, Expected,
     Frame, Grid, GridNode, GridPair, ItemInfo, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell,
@@ -45,7 +45,7 @@ pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
 pub use request::{Evidence, Receipt, RequestInfo};
 pub use role::RoleInfo;
 #[doc(hidden)]
-pub use runtime::{Obstacle, PeerDiscovery, Recovery, RuntimeTraits, TextLimit};
+pub use runtime::{Obstacle, PeerDiscovery, RealTime, Recovery, RuntimeTraits, TextLimit};
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
 #[doc(hidden)]
 pub use tolerance::{Churn, Down, Members, Reconfiguration, Tolerance};
@@ -274,313 +274,4 @@ pub struct Pace {
     pub answer_ms: u64,
     /// The number of nodes.
     pub nodes: usize,
-}
-
-/// How a protocol is shown and scripted.
-///
-/// Only [`KEY`](Self::KEY) is required. The defaults print states, messages, timers and notes with `Debug`, and accept
-/// no requests.
-pub trait Exhibit: Protocol {
-    /// The protocol's identifier in scripts: `"watercraft"`.
-    const KEY: &'static str;
-    /// The protocol's name.
-    const TITLE: &'static str = Self::KEY;
-    /// A one-sentence description.
-    const SUMMARY: &'static str = "";
-    /// The default script, without its `protocol` line.
-    const WELCOME: &'static str = "title      A live cluster\nnodes      a b c\n";
-    /// A request and its visible result, for sweeps. With empty texts a sweep checks only the properties.
-    const PROOF: Proof = Proof { ask: "", shows: "", nodes_min: 3 };
-    /// What it promises to recover from.
-    #[doc(hidden)]
-    const TOLERANCE: Option<Tolerance> = None;
-
-    /// Maximum time to converge after the last fault, in milliseconds.
-    fn patience_ms(_params: &Self::Params) -> u64 {
-        10_000
-    }
-
-    /// One warning for each timeout that is too short for this latency. For warnings that depend on disks or
-    /// single links, implement [`warnings`](Self::warnings) instead.
-    fn hindrances(_rules: &Self::Rules, _params: &Self::Params, _pace: Pace) -> Vec<String> {
-        Vec::new()
-    }
-
-    /// What keeps one node from making progress, given its own parameters, links and disk. By default, the
-    /// [`hindrances`](Self::hindrances) at the pace of its fastest majority.
-    fn warnings(rules: &Self::Rules, params: &Self::Params, trips: &RoundTrips) -> Vec<Warning> {
-        if trips.nodes() < 2 {
-            return Vec::new();
-        }
-        Self::hindrances(rules, params, trips.quorum(trips.nodes() / 2 + 1)).into_iter().map(Warning::Quorum).collect()
-    }
-
-    /// Whether the cluster can serve requests; always `None` if the protocol does not say. It is asked whenever the
-    /// properties are checked, and after each key note.
-    #[doc(hidden)]
-    fn health(_cluster: &ClusterView<'_, Self>, _in_flight: InFlight<'_>) -> Option<Assessment> {
-        None
-    }
-
-    /// The values of the column `role` that an action can name as its target.
-    fn roles() -> &'static [RoleInfo] {
-        &[]
-    }
-
-    /// The columns of the State table, in order.
-    fn columns() -> &'static [Column<Self>] {
-        &[Column {
-            id: "state",
-            title: "State",
-            help: "The node's state.",
-            is_durable: false,
-            cell: &|node| Content::word(format!("{:?}", node.state)),
-        }]
-    }
-    /// The ids of the columns that are hidden by default, such as derived or rarely needed values.
-    fn detail_columns() -> &'static [&'static str] {
-        &[]
-    }
-
-    /// How a page draws the columns and connections. By default it guesses from their ids: `role`, `term`, `leader`
-    /// and `voted_for` get their kinds, and the relation `connection` becomes the links of the picture.
-    fn appearance() -> Appearance {
-        Appearance::new(&[])
-    }
-
-    /// The data of a node's cell in a column of the kind tally, sequence or bytes; `None` for an empty cell.
-    fn drawing(_node: &NodeView<'_, Self>, _column: &str) -> Option<Drawing> {
-        None
-    }
-
-    /// How a message is drawn in the picture.
-    fn message_style(_message: &Self::Message) -> MessageStyle {
-        MessageStyle::default()
-    }
-
-    /// Whether a timer is a timeout that a reader should watch, like an election timeout, rather than a routine tick.
-    /// A node's first timeout is drawn in the table and as a ring around the node.
-    fn is_timeout(_timer: &Self::Timer) -> bool {
-        true
-    }
-
-    /// The diagrams of a frame. Called only if [`Appearance::has_diagrams`] is set.
-    fn diagrams(_run: &RunView<'_, Self>) -> Vec<Diagram> {
-        Vec::new()
-    }
-
-    /// What the column with this id can show, so that a misspelled value in a script gets a warning.
-    fn column_domain(_id: &str) -> Domain {
-        Domain::Any
-    }
-
-    /// The relations between nodes that can be shown as a grid.
-    fn relations() -> &'static [Relation<Self>] {
-        &[]
-    }
-    /// Additional per-node tables with one row per item, for data that does not fit the State table.
-    fn sheets() -> &'static [Sheet<Self>] {
-        &[]
-    }
-
-    /// The requests that a user can send to a node.
-    fn requests() -> &'static [RequestForm] {
-        &[]
-    }
-
-    /// The start states of a search that is given no script, the earliest first. By default, three fresh nodes.
-    fn openings() -> &'static [SearchStart] {
-        &[SearchStart {
-            id: "start",
-            title: "a fresh cluster",
-            script: "nodes a b c\nspacing 0ms\nrun 0ms",
-            asks: &[],
-            steps: &[],
-            window_ms: 2_000,
-        }]
-    }
-
-    /// The requests and expectations of random runs.
-    fn workload() -> Workload {
-        Workload::DEFAULT
-    }
-
-    /// The facts that the knowledge analysis offers to check.
-    fn facts() -> &'static [FactForm] {
-        &[]
-    }
-
-    /// A note as a sentence with the node as its subject.
-    fn explain(note: &Self::Note, me: NodeId, roster: &Roster) -> String {
-        match Self::narrate(note, None, roster) {
-            Some(phrase) => phrase.sentence(me, roster),
-            None => format!("{}: {}", roster.name(me), debug_text(note)),
-        }
-    }
-
-    /// A note as a [phrase](say), which captions can merge across nodes and put into the past tense. `state` is the
-    /// node's state after the step, if available. Without a phrase, captions quote [`explain`](Self::explain).
-    fn narrate(_note: &Self::Note, _state: Option<&Self::State>, _roster: &Roster) -> Option<Phrase> {
-        None
-    }
-
-    /// The kind of a note, by which scripts can match it regardless of its wording: `"BecomesLeader"`.
-    fn note_kind(_note: &Self::Note) -> &'static str {
-        "Note"
-    }
-
-    /// All values that [`note_kind`](Self::note_kind) can return.
-    fn note_kinds() -> &'static [&'static str] {
-        &["Note"]
-    }
-
-    /// The kind of a message: one word, the same in tables and scripts: `"WC_PING"`.
-    fn kind(_message: &Self::Message) -> &'static str {
-        "MESSAGE"
-    }
-
-    /// A word or two for a message's arrow in the picture: `"vote?"`, `"entries 2–3"`.
-    fn label(message: &Self::Message) -> String {
-        Self::kind(message).to_owned()
-    }
-
-    /// All values that [`kind`](Self::kind) can return.
-    fn kinds() -> &'static [&'static str] {
-        &["MESSAGE"]
-    }
-
-    /// A message's contents, apart from its kind; may be empty. It may also be long, such as an annotated byte dump:
-    /// captions use only the beginning, and the message list shows all of it.
-    fn describe(message: &Self::Message, _roster: &Roster) -> String {
-        debug_text(message)
-    }
-
-    /// A plug-in's message as compact JSON, from which an explanation quotes fields. Empty if they mean nothing to a reader.
-    #[doc(hidden)]
-    fn fields_json(_message: &Self::Message) -> String {
-        String::new()
-    }
-
-    /// A timer's identifier in scripts: `"tick"`, `"silent:c"`. It must not contain spaces.
-    fn timer_word(timer: &Self::Timer, _roster: &Roster) -> String {
-        let text = format!("{timer:?}").to_ascii_lowercase();
-        let parts = text.split(|sign: char| !sign.is_alphanumeric() && sign != '_').filter(|part| !part.is_empty());
-        let word = parts.collect::<Vec<_>>().join(":");
-        if word.is_empty() { "timer".to_owned() } else { word }
-    }
-
-    /// A timer's display name: "next round in", "waits for c".
-    fn timer_title(timer: &Self::Timer, roster: &Roster) -> String {
-        Self::timer_word(timer, roster)
-    }
-
-    /// Parses a request from the tokens of a script line, without the trailing `at <node>`.
-    ///
-    /// # Errors
-    /// A message that says what was expected.
-    fn read_request(_words: &[&str], _roster: &Roster) -> Result<Self::Request, String> {
-        Err(format!("{} accepts no requests.", Self::TITLE))
-    }
-
-    /// Whether a later note of a step should replace the first one as the frame's headline. It is consulted
-    /// only for notes without an [`importance`](Protocol::importance).
-    fn outranks(_later: &Self::Note, _first: &Self::Note) -> bool {
-        false
-    }
-
-    /// The name of the client that sent a request, if the request includes it.
-    fn client_of(_request: &Self::Request) -> Option<&str> {
-        None
-    }
-
-    /// Whether a request never changes what its key holds. Without it, the Clients view may fail to find an order for a
-    /// dozen or more concurrent reads.
-    fn is_read(_request: &Self::Request) -> bool {
-        false
-    }
-
-    /// Whether a refusal depends on what the key held, like that of a compare-and-set. The Clients view then orders it
-    /// as a read, and passes `why` to [`held_after`](Self::held_after) as the answer.
-    fn is_failed_comparison(_request: &Self::Request, _why: &str) -> bool {
-        false
-    }
-
-    /// Whether retries of a request, to any node, are deduplicated and count as one operation.
-    fn takes_effect_once(_request: &Self::Request) -> bool {
-        false
-    }
-
-    /// The key that a request accesses, if it should be checked for linearizability.
-    fn key_of(_request: &Self::Request) -> Option<Arc<str>> {
-        None
-    }
-
-    /// The sequential specification for the linearizability check: the key's value after `request`, given its previous
-    /// value `held` and the `answer` (`None` while pending). Returns `None` if that answer is impossible.
-    fn held_after(_request: &Self::Request, _held: Option<&str>, _answer: Option<&str>) -> Option<Option<Arc<str>>> {
-        None
-    }
-
-    /// What a client asks a node to do, as the words after "to". Without them, a caption quotes the request.
-    #[doc(hidden)]
-    fn request_in_words(_request: &Self::Request, _roster: &Roster) -> Option<String> {
-        None
-    }
-
-    /// How a table shows a request. `node` is its receiver after the step, unless that is down or has refused it.
-    #[doc(hidden)]
-    fn request_info(_request: &Self::Request, _node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
-        None
-    }
-
-    /// What a node shows of the request with this receipt, after a step with these notes. It is asked after each step
-    /// that changes the node's key fields or has more than a routine note.
-    #[doc(hidden)]
-    fn evidence(_receipt: &Receipt, _node: &NodeView<'_, Self>, _notes: &[&Self::Note]) -> Evidence {
-        Evidence::Absent
-    }
-
-    /// Formats a request in script syntax. The inverse of [`read_request`](Self::read_request).
-    fn write_request(request: &Self::Request, _roster: &Roster) -> String {
-        debug_text(request)
-    }
-
-    /// What the real-time runtime has to know about the protocol.
-    #[doc(hidden)]
-    fn runtime_traits(_params: &Self::Params) -> RuntimeTraits {
-        RuntimeTraits::default()
-    }
-
-    /// Why a node cannot serve requests yet. The real-time runtime repeats a refused one once that has passed.
-    #[doc(hidden)]
-    fn obstacle(_state: &Self::State) -> Option<Obstacle> {
-        None
-    }
-
-    /// Whether a node returns [request ids](crate::node::RequestId) with its replies. If not, equal requests take turns.
-    #[doc(hidden)]
-    fn keeps_request_ids(_state: &Self::State) -> bool {
-        false
-    }
-
-    /// Shortens the reply of a real-time node to what the simulator keeps of it, so that their checksums agree.
-    #[doc(hidden)]
-    fn shorten_reply(_request: &mut Self::Request, _answer: &mut crate::node::Answer) {}
-
-    /// By how many bytes a disk exceeds the protocol's limit.
-    #[doc(hidden)]
-    fn disk_excess_bytes(_disk: &Self::Durable) -> usize {
-        0
-    }
-
-    /// The unused columns and properties of a protocol that is [loaded at run time](crate::loaded).
-    #[doc(hidden)]
-    fn gaps(_params: &Self::Params) -> Option<crate::loaded::Gaps> {
-        None
-    }
-}
-
-/// A value as `Debug` prints it, except that a string has no quotes.
-fn debug_text(value: &(impl Debug + 'static)) -> String {
-    (value as &dyn Any).downcast_ref::<String>().cloned().unwrap_or_else(|| format!("{value:?}"))
 }

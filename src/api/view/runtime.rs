@@ -2,6 +2,34 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::node::{Answer, Protocol};
+
+/// What the real-time runtime asks of a protocol.
+pub trait RealTime<P: Protocol> {
+    /// What the real-time runtime has to know about the protocol.
+    fn runtime_traits(&self, _params: &P::Params) -> RuntimeTraits {
+        RuntimeTraits::default()
+    }
+
+    /// Why a node cannot serve requests yet. The real-time runtime repeats a refused one once that has passed.
+    fn obstacle(&self, _state: &P::State) -> Option<Obstacle> {
+        None
+    }
+
+    /// Whether a node returns [request ids](crate::node::RequestId) with its replies. If not, equal requests take turns.
+    fn keeps_request_ids(&self, _state: &P::State) -> bool {
+        false
+    }
+
+    /// Shortens the reply of a real-time node to what the simulator keeps of it, so that their checksums agree.
+    fn shorten_reply(&self, _request: &mut P::Request, _answer: &mut Answer) {}
+
+    /// By how many bytes a disk exceeds the protocol's limit.
+    fn disk_excess_bytes(&self, _disk: &P::Durable) -> usize {
+        0
+    }
+}
+
 /// How a protocol behaves, as far as the runtime has to know.
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]

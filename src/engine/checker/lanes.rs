@@ -49,7 +49,7 @@ impl Claim {
         }
         let point = first.at_end_of(header, None)?;
         let mut start = point.generated();
-        if let Some(declared) = info.openings.iter().find(|it| it.id == self.start_id) {
+        if let Some(declared) = info.search_starts.iter().find(|it| it.id == self.start_id) {
             start.id = declared.id;
             start.title = declared.title;
         }

@@ -114,7 +114,7 @@ impl Query {
         let transport = if is_default { String::new() } else { format!("transport {}\n", module.transport.word()) };
         let mut fitting = Vec::new();
         let mut others = Vec::new();
-        let all = registry.info(module.key).map_or(&[][..], |info| info.openings);
+        let all = registry.info(module.key).map_or(&[][..], |info| info.search_starts);
         for opening in all.iter().filter(|opening| ["", "first", "any", opening.id].contains(&self.opening.as_str())) {
             let scenario =
                 read_with(registry, &format!("protocol {}\n{transport}{}\n", module.protocol, opening.script), None)?;
@@ -126,7 +126,9 @@ impl Query {
         let first = fitting.next().or(others.into_iter().next()).ok_or_else(|| {
             let ids: Vec<&str> = all.iter().map(|opening| opening.id).collect();
             Diagnostic::plain(match ids.is_empty() {
-                true => "The protocol declares no start states (`Exhibit::openings`): give a script.".to_owned(),
+                true => {
+                    "The protocol declares no start states (`Description::search_starts`): give a script.".to_owned()
+                }
                 false => format!("There is no such start state: expected a script or {}.", ids.join(", ")),
             })
         })?;
@@ -164,7 +166,7 @@ impl Query {
         // A user's script borrows the requests of the protocol's first start state, which may name other nodes.
         let info = scenario.info()?;
         let roster = scenario.cast(&Roster::default());
-        let source = if *opening == USER_SCRIPT { info.openings.first() } else { None };
+        let source = if *opening == USER_SCRIPT { info.search_starts.first() } else { None };
         let any_node = roster.ids().next().map_or("", |node| roster.name(node));
         let is_valid = |words: &&&str| {
             let words = words.replace(NODE, any_node).replace(FRESH, "1");

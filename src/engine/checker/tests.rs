@@ -55,7 +55,7 @@ fn a_search_starts_at_any_moment_of_a_run() {
 #[test]
 fn every_declared_start_state_can_be_searched() {
     for card in registry().cards() {
-        for opening in registry().info(card.module.key).unwrap().openings {
+        for opening in registry().info(card.module.key).unwrap().search_starts {
             let (protocol, transport) = (card.module.protocol.to_owned(), card.module.transport.word().to_owned());
             let query = Query { protocol, transport, opening: opening.id.to_owned(), ..Query::default() };
             assert!(Search::with(&registry(), &query).is_ok(), "{} at {}", card.module.key, opening.id);

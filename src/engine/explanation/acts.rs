@@ -99,7 +99,9 @@ pub(super) fn activity(record: &Record) -> Activity {
 /// Whether the protocol has no phrase for what a step does, so that its input and its cells have to be named.
 pub(super) fn is_bare(record: &Record, failure: &Failure) -> bool {
     let notes = main_notes(record, 1);
-    notes.iter().all(|index| Erased::narrate(&record.step.notes[*index], None, failure.world.roster()).is_none())
+    notes
+        .iter()
+        .all(|index| Erased::narrate(&record.step.notes[*index], None, failure.world.roster()).phrase().is_none())
 }
 
 /// The indices of a step's most important notes, in their order.
@@ -220,7 +222,8 @@ fn main_changes(record: &Record, failure: &Failure, telling: Telling, is_bare: b
 pub(super) fn has_event_of(record: &Record, other: &Record, failure: &Failure) -> bool {
     let Some(&main) = main_notes(other, 1).first() else { return record.has_input_of(other) };
     let Some(node) = other.step.node.filter(|node| record.step.node == Some(*node)) else { return false };
-    let sentence = |note: &Value| Erased::explain(note, node, failure.world.roster());
+    let sentence =
+        |note: &Value| Erased::narrate(note, None, failure.world.roster()).sentence(node, failure.world.roster());
     // Notes that differ only in a field that they do not show read the same.
     let reads_alike = |index: &usize| {
         let told = &other.step.notes[*index];

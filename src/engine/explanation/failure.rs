@@ -68,9 +68,13 @@ impl Found {
         let Finding::Broken { why, cells } = &here.standings().get(index)?.finding else { return None };
         let column = |id: &str| info.columns.iter().position(|column| column.id == id);
         let subject = cells.first().map_or(NodeId(0), |(node, _)| *node);
-        let words = Erased::explain(why, subject, here.world().roster()).trim_end_matches('.').to_owned();
+        let words = Erased::narrate(why, None, here.world().roster())
+            .sentence(subject, here.world().roster())
+            .trim_end_matches('.')
+            .to_owned();
         let cells = cells.iter().filter_map(|(node, id)| Some((*node, column(id)?))).collect();
-        let columns = Erased::narrate(why, None, here.world().roster()).map(|it| it.columns).unwrap_or_default();
+        let columns =
+            Erased::narrate(why, None, here.world().roster()).phrase().map(|it| it.columns).unwrap_or_default();
         Some(Self { property: Some(index), columns, ..Self::new(words, cells) })
     }
 

@@ -303,10 +303,7 @@ impl<'a> RowWriter<'a> {
         let (step, roster) = (&taken.step, &**taken.after.roster());
         let Some(node) = step.node else { return Vec::new() };
         let state = taken.after.machine(node).and_then(|machine| machine.state());
-        let sentence = |note: &Value| match Erased::narrate(note, state, roster) {
-            Some(phrase) => phrase.sentence(node, roster),
-            None => Erased::explain(note, node, roster),
-        };
+        let sentence = |note: &Value| Erased::narrate(note, state, roster).sentence(node, roster);
         let notes = step.notes.iter().filter(|note| Erased::importance(note) != Some(Importance::Trivial));
         let mut notes: Vec<String> = notes.map(sentence).collect();
         if step.is_cut_short {

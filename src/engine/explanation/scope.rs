@@ -106,7 +106,7 @@ pub(super) fn failure_columns(failure: &Failure) -> Vec<usize> {
 
 /// The columns that the step's note with this index declares.
 pub(super) fn declared_columns(record: &Record, note: usize, failure: &Failure) -> Vec<usize> {
-    let phrase = Erased::narrate(&record.step.notes[note], record.state.as_ref(), &failure.names);
+    let phrase = Erased::narrate(&record.step.notes[note], record.state.as_ref(), &failure.names).phrase();
     phrase.map(|phrase| indices(&phrase.columns, failure)).unwrap_or_default()
 }
 

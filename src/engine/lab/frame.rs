@@ -8,7 +8,7 @@ use crate::node::{Finding, NodeId, ParamInfo, ParamSet, start};
 use crate::scenario::{EachNode, showing, showing_as};
 use crate::timeline::PropertyStatus;
 use crate::view::{
-    Cell, Change, ColumnInfo, Content, CutLink, Exhibit, Grid, GridNode, GridPair, MomentCell, Pair, Param,
+    Cell, Change, ColumnInfo, Content, CutLink, Describe, Grid, GridNode, GridPair, MomentCell, Pair, Param,
     PropertyStanding, Row, Timer,
 };
 use crate::world::{Machine, Status, World};
@@ -157,7 +157,7 @@ fn timers<P: Presentation>(world: &World<P>, node: NodeId) -> Vec<Timer> {
 }
 
 /// The changes between two frames per node, for the "Over time" view.
-pub fn changes<P: Exhibit>(rows: &[Row]) -> Vec<MomentCell> {
+pub fn changes<P: Describe>(rows: &[Row]) -> Vec<MomentCell> {
     changes_in(&ProtocolInfo::of::<P>(), rows)
 }
 
@@ -194,10 +194,10 @@ pub fn properties<P: Presentation>(world: &World<P>, standings: &[PropertyStatus
     let stand = |(property, standing): (PropertyInfo, &PropertyStatus<P>)| {
         let words = match standing.reported() {
             Finding::Holds => String::new(),
-            Finding::Unchecked { why } => P::explain(why, NodeId(0), world.roster()),
+            Finding::Unchecked { why } => P::narrate(why, None, world.roster()).sentence(NodeId(0), world.roster()),
             Finding::Broken { why, cells } => {
                 let subject = cells.first().map_or(NodeId(0), |(node, _)| *node);
-                P::explain(why, subject, world.roster())
+                P::narrate(why, None, world.roster()).sentence(subject, world.roster())
             }
         };
         PropertyStanding {

@@ -106,7 +106,7 @@ pub(super) fn searchable<P: Presentation>(here: &Cursor<P>, cells: &mut SortedMa
     };
     reasons.iter().for_each(|reason| add(&reason.text));
     let state = step.node.and_then(|node| world.machine(node)?.state());
-    let phrases = step.notes.iter().filter_map(|note| P::narrate(note, state, world.roster()));
+    let phrases = step.notes.iter().filter_map(|note| P::narrate(note, state, world.roster()).phrase());
     let outside = step.is_from_outside().then(|| describe_step(step, world).1);
     for phrase in phrases.chain(outside) {
         add(&phrase.verb_forms());

@@ -231,8 +231,9 @@ pub fn notes(scenario: &Scenario, seed: u64, limit: usize) -> Result<Vec<NoteLin
         timeline.seek(frame);
         let roster = timeline.world().roster();
         let Some((step, node)) = timeline.step().and_then(|step| Some((step, step.node?))) else { continue };
-        let notes =
-            step.notes.iter().map(|note| (Erased::note_kind(note).to_owned(), Erased::explain(note, node, roster)));
+        let notes = step.notes.iter().map(|note| {
+            (Erased::note_kind(note).to_owned(), Erased::narrate(note, None, roster).sentence(node, roster))
+        });
         let answers = step.replies.iter().map(|(request, answer)| {
             (format!("answer {}", Erased::write_request(request, roster)), answer.to_string())
         });

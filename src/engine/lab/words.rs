@@ -6,7 +6,7 @@ use crate::model::Presentation;
 use crate::network::{Envelope, Payload};
 use crate::node::{AnswerKind, NodeId, Roster};
 use crate::timeline::{Key, KeyKind};
-use crate::view::{Exhibit, Reason};
+use crate::view::{Describe, Reason};
 use crate::world::{Action, Machine, Status, Step, World};
 
 /// The name of a machine's status.
@@ -35,7 +35,7 @@ pub fn mark_word(kind: KeyKind) -> &'static str {
 }
 
 /// A short description of a mark. `line` is the action line, if the frame came from a scripted or manual action.
-pub fn mark_words<P: Exhibit>(key: &Key, line: Option<&str>, roster: &Roster) -> String {
+pub fn mark_words<P: Describe>(key: &Key, line: Option<&str>, roster: &Roster) -> String {
     describe_mark(&ProtocolInfo::of::<P>(), key, line, roster)
 }
 
@@ -69,11 +69,9 @@ pub fn envelope_words<P: Presentation>(envelope: &Envelope<P::Message>, roster: 
 pub fn explain<P: Presentation>(step: &Step<P>, world: &World<P>) -> (String, Vec<Reason>) {
     let roster = &**world.roster();
     let plain = |text: String| Reason { text, frame: None };
-    let describe =
-        |note: &P::Note, node: NodeId| match P::narrate(note, world.machine(node).and_then(Machine::state), roster) {
-            Some(phrase) => phrase.sentence(node, roster),
-            None => P::explain(note, node, roster),
-        };
+    let describe = |note: &P::Note, node: NodeId| {
+        P::narrate(note, world.machine(node).and_then(Machine::state), roster).sentence(node, roster)
+    };
     let mut notes: Vec<Reason> = match step.node {
         Some(node) => step.notes.iter().map(|note| plain(describe(note, node))).collect(),
         None => Vec::new(),

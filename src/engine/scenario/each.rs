@@ -8,7 +8,7 @@ use super::parsed_action::Known;
 use super::vocabulary::Vocabulary;
 use crate::info::ProtocolInfo;
 use crate::node::Roster;
-use crate::view::{Content, Exhibit};
+use crate::view::{Content, Describe};
 
 /// The error for a condition that cannot be evaluated per node.
 const EXPECTED: &str =
@@ -30,7 +30,7 @@ impl EachNode {
     ///
     /// # Errors
     /// The text is invalid, or cannot be evaluated per node.
-    pub fn read<P: Exhibit>(roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
+    pub fn read<P: Describe>(roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
         Self::read_for(&ProtocolInfo::of::<P>(), roster, text)
     }
 

@@ -362,9 +362,11 @@ fn property<P: Presentation>(place: usize, here: &Cursor<P>) -> (Option<bool>, S
     match here.standings().get(place).map(PropertyStatus::reported) {
         Some(Finding::Broken { why, cells }) => {
             let subject = cells.first().map_or(NodeId(0), |(node, _)| *node);
-            (Some(false), P::explain(why, subject, here.world().roster()))
+            (Some(false), P::narrate(why, None, here.world().roster()).sentence(subject, here.world().roster()))
         }
-        Some(Finding::Unchecked { why }) => (None, P::explain(why, NodeId(0), here.world().roster())),
+        Some(Finding::Unchecked { why }) => {
+            (None, P::narrate(why, None, here.world().roster()).sentence(NodeId(0), here.world().roster()))
+        }
         Some(Finding::Holds) => (Some(true), format!("“{title}” holds.")),
         None => (Some(false), "There is no such property.".to_owned()),
     }

@@ -74,7 +74,10 @@ impl Stepper {
     /// The sentence of one of those notes.
     pub fn note_text(&self, index: usize) -> Option<String> {
         let step = self.cursor.step()?;
-        Some(Erased::explain(step.notes.get(index)?, step.node?, self.cursor.world().roster()))
+        Some(
+            Erased::narrate(step.notes.get(index)?, None, self.cursor.world().roster())
+                .sentence(step.node?, self.cursor.world().roster()),
+        )
     }
 
     /// Whether the last step has granted a request.
@@ -107,5 +110,8 @@ impl Stepper {
 pub(crate) fn why_fails(here: &Cursor<Erased>, id: &str) -> Option<String> {
     let (_, status) = here.properties().find(|(property, _)| property.id == id)?;
     let Finding::Broken { why, cells } = &status.finding else { return None };
-    Some(Erased::explain(why, cells.first().map_or(NodeId(0), |(node, _)| *node), here.world().roster()))
+    Some(
+        Erased::narrate(why, None, here.world().roster())
+            .sentence(cells.first().map_or(NodeId(0), |(node, _)| *node), here.world().roster()),
+    )
 }

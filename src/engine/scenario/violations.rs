@@ -53,7 +53,10 @@ pub(super) fn violations(timeline: &Timeline<Erased>) -> Vec<Violated> {
                     title: property.title,
                     is_safety: property.kind == PropertyKind::Safety,
                     frame: key.frame,
-                    message: Erased::explain(why, subject, here.world().roster()).trim_end_matches('.').to_owned(),
+                    message: Erased::narrate(why, None, here.world().roster())
+                        .sentence(subject, here.world().roster())
+                        .trim_end_matches('.')
+                        .to_owned(),
                 });
             }
         }

@@ -10,7 +10,7 @@ use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::node::Roster;
 use crate::timeline::Cursor;
-use crate::view::Exhibit;
+use crate::view::Describe;
 
 /// An expectation without a time clause, evaluated frame by frame. Messages, notes and answers are counted from the
 /// first frame that it sees.
@@ -25,7 +25,7 @@ impl Watch {
     ///
     /// # Errors
     /// The text is not a valid expectation, or has a time clause.
-    pub fn read<P: Exhibit>(roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
+    pub fn read<P: Describe>(roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
         Self::read_for(&ProtocolInfo::of::<P>(), roster, text)
     }
 

@@ -308,7 +308,7 @@ impl Swarm {
 
         let receivers = receivers(&self.info, names, self.info.proof.ask);
         let node = *pick(rng, &receivers).expect("some part takes each request, and has a node");
-        let settle_ms = self.workload.settle_ms.unwrap_or(2 * self.info.patience_ms).max(READY_MS);
+        let settle_ms = self.workload.settle_ms.unwrap_or(2 * self.info.convergence_timeout_ms).max(READY_MS);
         let settled_ms = end_ms + settle_ms;
         if self.profile.is_beyond_fault_model && chance(rng, 50) {
             plan.push(Line::new(end_ms + 1, format!("wipe {node}")));

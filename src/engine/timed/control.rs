@@ -140,7 +140,7 @@ impl<'a> Control<'a> {
         client.send_workload(seed as usize - 1);
         client.wait(client.timeout_ms, &|_| false);
         *coverage = client.runner.coverage.take().unwrap_or_default();
-        coverage.is_cut_short |= client.runner.is_stopped() && client.now_ms < READY_MS + info.patience_ms;
+        coverage.is_cut_short |= client.runner.is_stopped() && client.now_ms < READY_MS + info.convergence_timeout_ms;
         if !has_given_up {
             coverage.clear(&[Reason::GaveUp]);
         }
@@ -216,7 +216,11 @@ impl Client<'_> {
                 answers.push(answer);
             }
             self.wait(
-                if turn + 1 < tries { self.info.patience_ms.max(READY_MS) / tries as u64 } else { self.timeout_ms },
+                if turn + 1 < tries {
+                    self.info.convergence_timeout_ms.max(READY_MS) / tries as u64
+                } else {
+                    self.timeout_ms
+                },
                 &is_served,
             );
             if self.is_over() || is_served(self.coverage()) {

@@ -14,7 +14,7 @@ pub const READY_MS: u64 = 1_000;
 
 /// The time in which a cluster should converge with its settings.
 pub fn convergence_ms(info: &ProtocolInfo, workload: &Workload, world: &World<Erased>) -> u64 {
-    let declared_ms = info.patience_ms.max(workload.settle_ms.unwrap_or(0) / 2).max(READY_MS);
+    let declared_ms = info.convergence_timeout_ms.max(workload.settle_ms.unwrap_or(0) / 2).max(READY_MS);
     let deadlines_ms = (0..info.properties.len()).map(|index| world.deadline_ms(index));
     deadlines_ms.fold(declared_ms + world.slowness_ms(), u64::max)
 }

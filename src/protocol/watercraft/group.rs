@@ -6,11 +6,11 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::message::{Message, Register, Request, Timer, Update, WholeCopy};
-use crate::node::{Context, Disk, Effect, Effects, Event, NodeId, Protocol, Roster};
+use crate::node::{Context, Disk, Effect, Effects, Event, Protocol, Roster};
 use crate::presentation::script;
 use crate::users::held::Held;
 use crate::versions::texts;
-use crate::view::{Column, Exhibit, RequestForm};
+use crate::view::{Column, Describe, Description, MessageFormat, RequestForm, RequestFormat, TimerFormat};
 use crate::{Durable, Params, Rules, State, WaterCraft};
 
 /// A peer of a group. Each start needs a `disk_generation` of its own, because the address book is not saved.
@@ -179,36 +179,46 @@ static REQUESTS: &[RequestForm] = &[
     },
 ];
 
-impl Exhibit for Group {
-    const KEY: &'static str = "watercraft-group";
-    const TITLE: &'static str = "WaterCraft group";
-    const SUMMARY: &'static str = "Peers share keys and values.";
+impl Describe for Group {
+    const DESCRIPTION: Description<Self> = Description {
+        title: "WaterCraft group",
+        summary: "Peers share keys and values.",
+        columns: COLUMNS,
+        messages: &Messages,
+        timers: &Timers,
+        requests: &Requests,
+        ..Description::new("watercraft-group")
+    };
+}
 
-    fn columns() -> &'static [Column<Self>] {
-        COLUMNS
+struct Messages;
+
+impl MessageFormat<Group> for Messages {
+    fn kind(&self, message: &Message) -> &'static str {
+        WaterCraft::DESCRIPTION.messages.kind(message)
     }
 
-    fn requests() -> &'static [RequestForm] {
+    fn kinds(&self) -> &'static [&'static str] {
+        WaterCraft::DESCRIPTION.messages.kinds()
+    }
+}
+
+struct Timers;
+
+impl TimerFormat<Group> for Timers {
+    fn timer_word(&self, timer: &Timer, roster: &Roster) -> String {
+        WaterCraft::DESCRIPTION.timers.timer_word(timer, roster)
+    }
+}
+
+struct Requests;
+
+impl RequestFormat<Group> for Requests {
+    fn requests(&self) -> &'static [RequestForm] {
         REQUESTS
     }
 
-    fn explain((): &(), _: NodeId, _: &Roster) -> String {
-        String::new()
-    }
-
-    fn kind(message: &Message) -> &'static str {
-        WaterCraft::kind(message)
-    }
-
-    fn kinds() -> &'static [&'static str] {
-        WaterCraft::kinds()
-    }
-
-    fn timer_word(timer: &Timer, roster: &Roster) -> String {
-        WaterCraft::timer_word(timer, roster)
-    }
-
-    fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
+    fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Request, String> {
         match words {
             [verb @ ("change" | "update"), rest @ ..] => {
                 read_change(verb, rest).ok_or_else(|| "The change is malformed.".to_owned())
@@ -217,7 +227,7 @@ impl Exhibit for Group {
         }
     }
 
-    fn write_request(request: &Request, roster: &Roster) -> String {
+    fn write_request(&self, request: &Request, roster: &Roster) -> String {
         script::write(request, roster)
     }
 }

@@ -11,7 +11,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::node::{ClusterView, Connection, Finding, NodeId, RuleSet, step};
 use crate::presentation::script;
-use crate::view::Exhibit;
+use crate::view::Describe;
 use consensus_lab_sim::network::SimRng;
 use consensus_lab_sim::schedule::earliest;
 use consensus_lab_sim::world::{Action, CrashCause, Machine, Status, World, WorldConfig};
@@ -499,7 +499,7 @@ proptest! {
             for effect in effects.iter() {
                 if let crate::node::Effect::Note(note) = effect {
                     notes += 1;
-                    let sentence = WaterCraft::explain(note, ctx.me, &ctx.roster);
+                    let sentence = WaterCraft::DESCRIPTION.notes.narrate(note, None, &ctx.roster).sentence(ctx.me, &ctx.roster);
                     prop_assert!(!sentence.is_empty(), "{event:?} leaves a note without a sentence");
                 }
             }

@@ -9,7 +9,7 @@ use consensus_lab_api::loaded::FAILURE_NOTE_KIND;
 use consensus_lab_api::node::{
     self, AnswerKind, Connection, Context, Delay, Disk, DiskRecord, Effect, Effects, Event, NodeId, RequestId, Roster,
 };
-use consensus_lab_api::view::{Content, Exhibit, NodeView, Obstacle};
+use consensus_lab_api::view::{Content, Describe, NodeView, Obstacle, lists};
 use consensus_lab_engine::scenario::LINE_BYTES_MAX;
 
 use super::output::Output;
@@ -66,7 +66,7 @@ impl Stepped {
 }
 
 #[derive(Clone)]
-struct Typed<P: Exhibit> {
+struct Typed<P: Describe> {
     ctx: Context<P>,
     plugin: Option<Rc<ProtocolInfo>>,
     state: P::State,
@@ -79,7 +79,7 @@ struct Typed<P: Exhibit> {
 }
 
 /// Starts a node from its configuration as JSON.
-pub fn start<P: Exhibit>(config: &str, plugin: PluginInfo<'_>) -> Result<Stepped, String> {
+pub fn start<P: Describe>(config: &str, plugin: PluginInfo<'_>) -> Result<Stepped, String> {
     let config: Config = from_json("The configuration", config)?;
     let mut ctx = settings::context::<P>(&config, plugin)?;
     ctx.may_send_ids = true;
@@ -115,7 +115,7 @@ struct Cause {
     timer_index: usize,
 }
 
-impl<P: Exhibit> Node for Typed<P> {
+impl<P: Describe> Node for Typed<P> {
     fn step(&mut self, input: &Input<'_>) -> Result<Outcome, String> {
         if let (Some(now_ms), Some((shown_ms, _))) = (input.now_ms, &mut self.ctx.clock) {
             *shown_ms = now_ms;
@@ -154,9 +154,9 @@ impl<P: Exhibit> Node for Typed<P> {
     fn cells(&self) -> String {
         let Context { me, roster, rules, params, .. } = &self.ctx;
         let view = NodeView::<P> { me: *me, state: &self.state, disk: &self.disk, roster, rules, params };
-        let gap = P::gaps(params).unwrap_or_default().columns;
+        let gap = params.gaps().unwrap_or_default().columns;
         let mut cells = Vec::new();
-        for (slot, column) in P::columns().iter().enumerate() {
+        for (slot, column) in lists::columns::<P>().iter().enumerate() {
             let Some(index) = gap.index(slot) else { continue };
             let Content { text, values, .. } = (column.cell)(&view);
             cells.push((self.plugin.as_ref().map_or(column.id, |info| info.columns[index].id), Cell { text, values }));
@@ -173,22 +173,22 @@ impl<P: Exhibit> Node for Typed<P> {
     }
 
     fn traits(&self) -> String {
-        to_json(&P::runtime_traits(&self.ctx.params))
+        to_json(&P::DESCRIPTION.real_time.runtime_traits(&self.ctx.params))
     }
 
     fn obstacle(&self) -> Option<&'static str> {
-        P::obstacle(&self.state).map(|obstacle| match obstacle {
+        P::DESCRIPTION.real_time.obstacle(&self.state).map(|obstacle| match obstacle {
             Obstacle::Joining => "joining",
             Obstacle::Leaderless => "leaderless",
         })
     }
 
     fn canonical(&self, request: &str) -> Result<String, String> {
-        Ok(P::write_request(&self.request(request)?, &self.ctx.roster))
+        Ok(P::DESCRIPTION.requests.write_request(&self.request(request)?, &self.ctx.roster))
     }
 }
 
-impl<P: Exhibit> Typed<P> {
+impl<P: Describe> Typed<P> {
     /// Takes over the names, rules and parameters of a configuration. A timer that is no longer idle starts again.
     fn reconfigure(&mut self, config: &str) -> Result<Outcome, String> {
         let config: Config = from_json("The configuration", config)?;
@@ -222,14 +222,14 @@ impl<P: Exhibit> Typed<P> {
             return Err(format!("A request has at most {LINE_BYTES_MAX} bytes."));
         }
         let words: Vec<&str> = text.split_whitespace().collect();
-        let forms = self.plugin.as_ref().map_or(P::requests(), |info| info.requests);
+        let forms = self.plugin.as_ref().map_or(P::DESCRIPTION.requests.requests(), |info| info.requests);
         let mut verbs: Vec<&str> = forms.iter().map(|form| form.verb).collect();
         verbs.dedup();
         position("request", words.first().copied().unwrap_or_default(), &verbs)?;
         if let Some(info) = &self.plugin {
             info.check_request(&words, &self.ctx.roster)?;
         }
-        P::read_request(&words, &self.ctx.roster)
+        P::DESCRIPTION.requests.read_request(&words, &self.ctx.roster)
     }
 
     /// Applies a step's effects to the disk and the timers, and describes them.
@@ -237,12 +237,14 @@ impl<P: Exhibit> Typed<P> {
         let roster = self.ctx.roster.clone();
         let mut output = Output::new();
         let mut failure = None;
-        let own_id = if P::keeps_request_ids(&self.state) { self.ctx.request_id } else { RequestId::NONE };
+        let own_id =
+            if P::DESCRIPTION.real_time.keeps_request_ids(&self.state) { self.ctx.request_id } else { RequestId::NONE };
         for effect in effects.iter() {
             if let (Effect::Note(note), Some(_)) = (effect, &self.plugin)
-                && P::note_kind(note) == FAILURE_NOTE_KIND
+                && P::DESCRIPTION.notes.note_kind(note) == FAILURE_NOTE_KIND
             {
-                failure = Some(("plugin", P::explain(note, self.ctx.me, &roster)));
+                failure =
+                    Some(("plugin", P::DESCRIPTION.notes.narrate(note, None, &roster).sentence(self.ctx.me, &roster)));
             }
             self.describe(effect, own_id, &roster, &mut output);
         }
@@ -269,11 +271,11 @@ impl<P: Exhibit> Typed<P> {
         let mut excess_before = None;
         for effect in effects {
             if let Effect::Save(write) = effect {
-                excess_before.get_or_insert_with(|| P::disk_excess_bytes(&self.disk));
+                excess_before.get_or_insert_with(|| P::DESCRIPTION.real_time.disk_excess_bytes(&self.disk));
                 Rc::make_mut(&mut self.disk).apply(write);
             }
         }
-        excess_before.map_or(0, |before| P::disk_excess_bytes(&self.disk).saturating_sub(before))
+        excess_before.map_or(0, |before| P::DESCRIPTION.real_time.disk_excess_bytes(&self.disk).saturating_sub(before))
     }
 
     /// Leaves out an effect that asks nothing of the caller: the peer does not exist, or the timer is idle or not set.
@@ -282,7 +284,7 @@ impl<P: Exhibit> Typed<P> {
         match effect {
             Effect::Send { to, over, message } if exists(to) => {
                 output.word(if over.is_some() { "sendOver" } else { "send" });
-                output.word(roster.name(*to)).word(P::kind(message)).json(message);
+                output.word(roster.name(*to)).word(P::DESCRIPTION.messages.kind(message)).json(message);
                 if let Some(over) = over {
                     output.word(roster.name(over.dialler)).number(over.attempt.into());
                 }
@@ -320,15 +322,15 @@ impl<P: Exhibit> Typed<P> {
                     AnswerKind::Failed => "failed",
                     AnswerKind::Unknown => "unknown",
                 };
-                output.word("reply").text(&P::write_request(request, roster));
+                output.word("reply").text(&P::DESCRIPTION.requests.write_request(request, roster));
                 output.word(status).text(answer.text()).number(reply_id.0);
             }
             Effect::Apply(value) if self.has_notes => {
                 output.word("apply").json(value);
             }
             Effect::Note(note) if self.has_notes => {
-                let text = P::explain(note, self.ctx.me, roster);
-                output.word("note").word(P::note_kind(note)).text(&text);
+                let text = P::DESCRIPTION.notes.narrate(note, None, roster).sentence(self.ctx.me, roster);
+                output.word("note").word(P::DESCRIPTION.notes.note_kind(note)).text(&text);
             }
             _ => {}
         }
@@ -338,7 +340,7 @@ impl<P: Exhibit> Typed<P> {
     fn set_timer(&mut self, timer: P::Timer, after: Delay) -> &str {
         let index = self.timers.partition_point(|(other, ..)| *other < timer);
         if self.timers.get(index).is_none_or(|(other, ..)| *other != timer) {
-            let mut name = P::timer_word(&timer, &self.ctx.roster);
+            let mut name = P::DESCRIPTION.timers.timer_word(&timer, &self.ctx.roster);
             while self.timers.iter().any(|(_, other, _)| *other == name) {
                 name.push('+');
             }
@@ -358,11 +360,11 @@ fn describe_timer(output: &mut Output, name: &str, after: Option<Delay>) {
 }
 
 /// The effects that the same step has in the simulator.
-fn as_simulated<P: Exhibit>(effects: Effects<P>) -> Effects<P> {
+fn as_simulated<P: Describe>(effects: Effects<P>) -> Effects<P> {
     let mut simulated = Effects::new();
     for mut effect in effects {
         if let Effect::Reply { request, answer, .. } = &mut effect {
-            P::shorten_reply(request, answer);
+            P::DESCRIPTION.real_time.shorten_reply(request, answer);
         }
         simulated.push(effect);
     }

@@ -9,7 +9,7 @@ use consensus_lab::scenario::{
     Among, Amount, Claim, Expectation, Judge, Operator, When, Who, envelope_kind, play, read,
 };
 use consensus_lab::timeline::{KeyKind, Timeline};
-use consensus_lab::view::{Exhibit, NodeView};
+use consensus_lab::view::{Describe, NodeView};
 use consensus_lab::world::{Machine, Status};
 use expect_test::{Expect, expect};
 
@@ -171,8 +171,8 @@ fn is_answer(answer: Option<&Answer>, relation: Operator, values: &[String]) -> 
     let text = match answer {
         None => String::new(),
         Some(Answer::Done(result)) => result.clone(),
-        Some(Answer::Failed(_)) if relation == Operator::Is && values == ["refused"] => return true,
-        Some(Answer::Failed(why)) => format!("refused: {why}"),
+        Some(Answer::Failed(_) | Answer::Unknown(_)) if relation == Operator::Is && values == ["refused"] => return true,
+        Some(Answer::Failed(why) | Answer::Unknown(why)) => format!("refused: {why}"),
     };
     let words: Vec<&str> = text.split(' ').filter(|word| !word.is_empty()).collect();
     match relation {
@@ -206,7 +206,7 @@ impl Written {
                 rules: world.rules(),
                 params: world.params(),
             };
-            let values = WaterCraft::columns().iter().map(|column| (column.cell)(&showing).values);
+            let values = WaterCraft::DESCRIPTION.columns.iter().map(|column| (column.cell)(&showing).values);
             Some((world.roster().name(me).to_owned(), machine.status() != Status::Paused, values.collect()))
         };
         // Messages by their send frame: those in flight after it, and those that were lost immediately.

@@ -9,7 +9,7 @@ use consensus_lab::world::{Action, Chaos};
 const SEEDS: u64 = 3;
 
 /// The lines that choose a protocol and its transport.
-fn head(card: &protocol::ProtocolCard) -> String {
+fn head(card: &protocol::ProtocolSummary) -> String {
     let transport = match card.module.transport {
         protocol::Transport::Direct => String::new(),
         other => format!("transport {}\n", other.word()),
@@ -18,7 +18,7 @@ fn head(card: &protocol::ProtocolCard) -> String {
 }
 
 /// Faults of every kind, for ten seconds.
-fn script(card: &protocol::ProtocolCard, seed: u64) -> String {
+fn script(card: &protocol::ProtocolSummary, seed: u64) -> String {
     let all = Chaos::words().into_iter().filter(|word| !["every", "aim", "down", "by", "buggify"].contains(word));
     let weights: Vec<String> = all.map(|word| format!("{word}=2")).collect();
     format!(
@@ -90,7 +90,7 @@ fn a_run_with_every_kind_of_fault_replays_from_its_script_for_every_protocol() {
 }
 
 /// The nodes and messages in each frame of a fault-free run with the given buggify probability.
-fn calm_run(card: &protocol::ProtocolCard, share: &str) -> Vec<u64> {
+fn calm_run(card: &protocol::ProtocolSummary, share: &str) -> Vec<u64> {
     let asks = match card.module.protocol {
         "raft" => "write x=1 to a",
         "watercraft" => "set x 1 at a",

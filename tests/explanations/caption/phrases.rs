@@ -68,7 +68,7 @@ fn values(event: &Event, phrase: &Phrase) -> Vec<Vec<Item>> {
 /// The protocol's phrase for a note. Without a replay, there is no state to narrate it with.
 fn narration(frame: &Frame, index: usize, has_state: bool) -> Option<Phrase> {
     let state = frame.step.node.and_then(|node| frame.world.machine(node)?.state()).filter(|_| has_state);
-    Erased::narrate(&frame.step.notes[index], state, frame.world.roster()).map(Phrase::for_caption)
+    Erased::narrate(&frame.step.notes[index], state, frame.world.roster()).phrase().map(Phrase::for_caption)
 }
 
 /// Whether the clause has the phrase's template, apart from a cause or remark that it leaves out.

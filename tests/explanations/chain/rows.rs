@@ -174,9 +174,10 @@ fn violation(chain: &Chain, frames: &[&Frame], property: usize) -> Result<Cursor
         ensure!(!is_early, "it fails already at frame {number}");
     }
     let reason = |finding: &Finding<Erased>| match finding {
-        Finding::Broken { why, cells } => {
-            Some(Erased::explain(why, cells.first().map_or(NodeId(0), |it| it.0), here.world().roster()))
-        }
+        Finding::Broken { why, cells } => Some(
+            Erased::narrate(why, None, here.world().roster())
+                .sentence(cells.first().map_or(NodeId(0), |it| it.0), here.world().roster()),
+        ),
         _ => None,
     };
     let found = reason(&here.standings()[property].finding);

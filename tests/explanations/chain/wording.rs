@@ -94,7 +94,7 @@ fn quotes_omitted(chain: &Chain, frame: usize, omits: &[Act], text: &str) -> Ver
         let state = frame.step.node.and_then(|node| frame.world.machine(node)?.state());
         let voice = Voice { subjects: frame.step.node.as_slice(), tense: Tense::Present, roster };
         let is_quoted = |state| {
-            let words = match Erased::narrate(&frame.step.notes[*index], state, roster) {
+            let words = match Erased::narrate(&frame.step.notes[*index], state, roster).phrase() {
                 Some(phrase) => phrase.fill(phrase.parts()[0], voice),
                 None => frame.sentences()[*index].trim_end_matches('.').to_owned(),
             };

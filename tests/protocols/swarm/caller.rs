@@ -5,7 +5,7 @@ use consensus_lab::collections::{SortedMap, SortedSet};
 use consensus_lab::node::{
     Connection, Context, Delay, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, Requirement, Roster,
 };
-use consensus_lab::view::{Exhibit, RequestForm, Workload};
+use consensus_lab::view::{Describe, Description, RequestForm, RequestFormat, Workload};
 use serde::{Deserialize, Serialize};
 
 /// The test protocol.
@@ -135,22 +135,30 @@ impl Protocol for Caller {
     }
 }
 
-impl Exhibit for Caller {
-    const KEY: &'static str = "caller";
+impl Describe for Caller {
+    const DESCRIPTION: Description<Self> = Description {
+        workload: Workload {
+            nodes: Some((5, 5)),
+            actions: &[(1, "call {{other}|{other}|{node}} at {node}"), (1, "quit at {node}"), (2, "say at {node}")],
+            settle_ms: Some(20_000),
+            ..Workload::DEFAULT
+        },
+        requests: &Requests,
+        ..Description::new("caller")
+    };
+}
 
-    fn requests() -> &'static [RequestForm] {
+struct Requests;
+
+impl RequestFormat<Caller> for Requests {
+    fn requests(&self) -> &'static [RequestForm] {
         const fn form(verb: &'static str, line: &'static str) -> RequestForm {
             RequestForm { verb, line, title: verb, help: "", example: "" }
         }
         const { &[form("call", "call {node}"), form("say", "say"), form("quit", "quit")] }
     }
 
-    fn workload() -> Workload {
-        let actions = &[(1, "call {{other}|{other}|{node}} at {node}"), (1, "quit at {node}"), (2, "say at {node}")];
-        Workload { nodes: Some((5, 5)), actions, settle_ms: Some(20_000), ..Workload::DEFAULT }
-    }
-
-    fn read_request(words: &[&str], roster: &Roster) -> Result<Call, String> {
+    fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Call, String> {
         match words {
             ["call", name] => roster.find(name).map(Call::Dial).ok_or_else(|| format!("There is no {name}.")),
             ["say"] => Ok(Call::Say),
@@ -159,7 +167,7 @@ impl Exhibit for Caller {
         }
     }
 
-    fn write_request(call: &Call, roster: &Roster) -> String {
+    fn write_request(&self, call: &Call, roster: &Roster) -> String {
         match call {
             Call::Dial(to) => format!("call {}", roster.name(*to)),
             Call::Say => "say".to_owned(),

@@ -4,7 +4,7 @@ use consensus_lab::lab::swarm::{Swarm, Violation, shrink_by};
 use consensus_lab::node::{Finding, NodeId, Protocol};
 use consensus_lab::scenario::{Judge, Next, ScriptCursor, read_with};
 use consensus_lab::timeline::{Cursor, Timeline};
-use consensus_lab::view::Exhibit;
+use consensus_lab::view::Describe;
 use consensus_lab::world::{Action, World};
 
 use super::REGISTRY;
@@ -46,7 +46,7 @@ pub fn states<P: Protocol>(world: &World<P>) -> impl Iterator<Item = (NodeId, &P
 /// Plays seed after seed until there were `events` events, or as many as `CONSENSUS_LAB_EVENTS` says. Nothing may be
 /// violated. Returns what `measure` makes of each run.
 #[track_caller]
-pub fn inspect<P: Exhibit, I: Inspector<P>, T>(
+pub fn inspect<P: Describe, I: Inspector<P>, T>(
     swarm: &Swarm,
     events: u64,
     inspector: &I,
@@ -70,7 +70,7 @@ pub fn inspect<P: Exhibit, I: Inspector<P>, T>(
 }
 
 /// `None` if the script is invalid.
-pub fn play<P: Exhibit, I: Inspector<P>>(script: &str, mut inspector: I) -> Option<Run<P, I>> {
+pub fn play<P: Describe, I: Inspector<P>>(script: &str, mut inspector: I) -> Option<Run<P, I>> {
     let scenario = read_with(&REGISTRY, script, None).ok()?;
     let mut timeline = Timeline::<P>::new(scenario.beginning(scenario.seed?).ok()?);
     let (mut plan, mut judge) = (ScriptCursor::default(), Judge::new(&scenario));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab::check::random_run::{Crowd, RandomRun, Violation};
+use consensus_lab::check::random_run::{Clients, RandomRun, Violation};
 use consensus_lab::lab::swarm::{Profile, Swarm};
 use consensus_lab::node::{Answer, NodeId};
 use consensus_lab::protocol::raft::{Progress, Raft, Request, Role, State, Timer};
@@ -347,7 +347,7 @@ fn an_aimed_fault_hits_the_leader() {
 #[ignore = "slow: plays many runs"]
 fn the_typed_random_run_still_finds_and_shrinks() {
     struct Nobody;
-    impl Crowd<Raft> for Nobody {
+    impl Clients<Raft> for Nobody {
         fn next_ms(&self) -> u64 {
             u64::MAX
         }

@@ -31,7 +31,7 @@ use crate::erased::{Erased, Memory, Value};
 use crate::model::{Model, Presentation};
 use crate::node::{Importance, NodeId, Roster};
 use crate::timeline::Timeline;
-use crate::view::{Arg, EnvelopeInfo, MessageStyle, Phrase, Tense, Voice, say};
+use crate::view::{Arg, EnvelopeInfo, MessageStyle, Narration, Phrase, Tense, Voice, say};
 
 pub(crate) use collect::reply_phrase;
 pub(crate) use english::clock;
@@ -324,13 +324,15 @@ fn left_behind(lead: &Event, timeline: &Timeline<Erased>) -> Option<Statement> {
 
 /// The protocol's phrase for a note, or else its sentence as a quotation.
 pub(crate) fn phrase_of(note: &Value, node: NodeId, state: Option<&Memory>, roster: &Roster) -> Phrase {
-    Erased::narrate(note, state, roster).unwrap_or_else(|| {
-        let sentence = beginning(Erased::explain(note, node, roster).trim_end_matches('.'), HEADLINE_CHARS_MAX);
-        match sentence.strip_prefix(roster.name(node)).filter(|rest| rest.starts_with([' ', ':'])) {
-            Some(rest) => say(QUOTED_OF_NODE, &[&rest]),
-            None => say(QUOTED, &[&sentence, &""]),
-        }
-    })
+    let sentence = match Erased::narrate(note, state, roster) {
+        Narration::Phrase(phrase) => return phrase,
+        quoted => quoted.sentence(node, roster),
+    };
+    let sentence = beginning(sentence.trim_end_matches('.'), HEADLINE_CHARS_MAX);
+    match sentence.strip_prefix(roster.name(node)).filter(|rest| rest.starts_with([' ', ':'])) {
+        Some(rest) => say(QUOTED_OF_NODE, &[&rest]),
+        None => say(QUOTED, &[&sentence, &""]),
+    }
 }
 
 /// The phrase's label, or else the first words of its event. Lists of nodes are replaced by their count.

@@ -80,7 +80,8 @@ impl News {
         }
 
         let state = step.node.and_then(|node| world.machine(node)?.state());
-        let phrase = note.filter(|_| key.is_some() || is_told).and_then(|note| P::narrate(note, state, world.roster()));
+        let phrase =
+            note.filter(|_| key.is_some() || is_told).and_then(|note| P::narrate(note, state, world.roster()).phrase());
         let importance = declared.map(|it| phrase.as_ref().map_or(it, |phrase| it.min(phrase.importance_max)));
         let is_first_start = matches!(&step.action, Action::Spawn { name, .. } if scenario.network_of(name).is_some());
         let is_ordered = line.is_some() && !is_first_start;

@@ -13,7 +13,8 @@ pub(super) fn differs<P: Presentation>(timeline: &Timeline<P>, since: usize, lea
     let before = cursor.world().clone();
     timeline.move_cursor(&mut cursor, lead);
     let note = cursor.step().and_then(|step| step.notes.get(step.main_note()?));
-    let named = note.and_then(|note| P::narrate(note, None, cursor.world().roster())).map(|phrase| phrase.columns);
+    let named =
+        note.and_then(|note| P::narrate(note, None, cursor.world().roster()).phrase()).map(|phrase| phrase.columns);
     let named = named.unwrap_or_default();
     timeline.move_cursor(&mut cursor, frame);
     let info = P::info(before.rules());

@@ -168,7 +168,7 @@ impl Recovery<'_> {
 
     /// Waits for a few messages, for a few of the protocol's timers or, now and then, until it has backed off.
     fn pause(&mut self, rng: &mut SimRng, is_brief: bool) {
-        let timeout_ms = self.swarm.info.patience_ms;
+        let timeout_ms = self.swarm.info.convergence_timeout_ms;
         let messages_ms = 2 * self.trial.round_trip_ms();
         let timers_ms = match rng.between(0, 19) {
             _ if is_brief => 0,

@@ -205,7 +205,7 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     let skipped = usize::from(is_one_shot && !seed.is_multiple_of(2) && for_ms > 0);
     for (at_ms, request) in [(begins_ms / 2, before), (begins_ms, interrupted)].into_iter().skip(skipped) {
         // A late request might still be in flight at the convergence check.
-        if for_ms > 0 || at_ms <= info.patience_ms / 2 {
+        if for_ms > 0 || at_ms <= info.convergence_timeout_ms / 2 {
             runner.take(at_ms, request);
         }
     }
@@ -214,13 +214,13 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     if for_ms > 0 {
         runner.take(begins_ms.midpoint(healed_ms), during);
     }
-    let agreed_ms = healed_ms + info.patience_ms;
+    let agreed_ms = healed_ms + info.convergence_timeout_ms;
     // A workload's request may name a role that no node has. A repeated one is then skipped, where a line would fail.
     let after = if proof.ask.is_empty() && !after.is_empty() { format!("every 1ms {after} for 1ms") } else { after };
     let at = |ms| format!("at {}", write_duration_ms(ms));
     runner.lines.extend([Line::new(healed_ms, repair), Line::new(agreed_ms + PAUSE_MS, after)]);
     let mut script = String::from_iter(runner.lines.iter().map(|it| line(&at(it.at_ms), &it.words)));
-    script += &line("run", &write_duration_ms(agreed_ms + PAUSE_MS + info.patience_ms));
+    script += &line("run", &write_duration_ms(agreed_ms + PAUSE_MS + info.convergence_timeout_ms));
     for property in &info.properties {
         let times: &[&str] = if property.kind == PropertyKind::Safety { &["from 0s"] } else { &[&at(agreed_ms), ""] };
         script.extend(times.iter().map(|when| line("expect", &format!("{when} property {}", property.id))));

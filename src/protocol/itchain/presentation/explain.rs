@@ -2,14 +2,12 @@
 
 mod envelopes;
 
-use crate::node::{NodeId, Roster};
+use crate::node::Roster;
 
-use super::narration::narrate;
 use crate::ledger::block::{Block, BlockError};
 use crate::ledger::members::Change;
 use crate::ledger::transaction::{Call, Transaction};
 use crate::message::{Stage, Timer};
-use crate::note::Note;
 
 pub use envelopes::{KINDS, describe, kind, label};
 
@@ -94,11 +92,6 @@ pub fn timer(timer: Timer, roster: &Roster) -> (String, String) {
         Timer::Standing => ("standing", "status poll"),
     };
     (word.to_owned(), title.to_owned())
-}
-
-/// A note as a sentence with the node as its subject.
-pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
-    narrate(note, None, roster).sentence(me, roster)
 }
 
 /// The name of a voting stage.

@@ -14,182 +14,157 @@ mod workload;
 
 use strum::VariantNames;
 
-use crate::node::{self, NodeId, Roster};
+use crate::node::Roster;
 use crate::view::{
-    self, Appearance, Column, Diagram, Domain, Drawing, Evidence, Exhibit, FactForm, MessageStyle, NodeView, Pace,
-    PeerDiscovery, Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips, RunView,
-    RuntimeTraits, SearchStart, Sheet, Warning, Workload,
+    Describe, Description, Domain, Evidence, MessageFormat,
+    MessageStyle, Narration, Narrator, NodeView, PeerDiscovery, Proof, RealTime, Receipt,
+    RequestForm, RequestFormat, RequestInfo, RoleInfo, RuntimeTraits,
+    TimerFormat,
 };
-use crate::{ItChain, Message, Note, Params, Request, Rules, State, Timer, properties};
+use crate::{ItChain, Message, Note, Params, Request, State, Timer, properties};
 
-impl Exhibit for ItChain {
-    const KEY: &'static str = "itchain";
-    const TITLE: &'static str = "it-chain";
-    const SUMMARY: &'static str = "Peers find each other, agree on a leader, and turn transactions into blocks.";
-    const WELCOME: &'static str = include_str!("welcome.txt");
-    const PROOF: Proof = Proof { ask: "tx mint m{n} 1 to {node}", shows: "world everyone has m{n}=1", nodes_min: 4 };
-    const TOLERANCE: Option<view::Tolerance> = Some(workload::TOLERANCE);
+impl Describe for ItChain {
+    const DESCRIPTION: Description<Self> = Description {
+        title: "it-chain",
+        summary: "Peers find each other, agree on a leader, and turn transactions into blocks.",
+        welcome: include_str!("welcome.txt"),
+        proof: Proof { ask: "tx mint m{n} 1 to {node}", shows: "world everyone has m{n}=1", nodes_min: 4 },
+        tolerance: Some(workload::TOLERANCE),
+        convergence_timeout_ms: properties::settle_ms,
+        health: |cluster, in_flight| Some(health::assess(cluster, in_flight)),
+        warnings: warnings::warnings,
+        roles: &[
+            RoleInfo::unique("leader"),
+            RoleInfo::shared("peer"),
+            RoleInfo::shared("candidate"),
+            RoleInfo::shared("ticking"),
+            RoleInfo::shared("leaderless"),
+        ],
+        columns: table::COLUMNS,
+        detail_columns: table::DETAILS,
+        appearance: appearance::appearance,
+        drawing: appearance::drawing,
+        diagrams: diagrams::diagrams,
+        column_domain,
+        relations: table::RELATIONS,
+        sheets: table::SHEETS,
+        workload: workload::WORKLOAD,
+        search_starts: table::OPENINGS,
+        facts: table::FACTS,
+        messages: &Messages,
+        timers: &Timers,
+        notes: &Notes,
+        requests: &Requests,
+        real_time: &Runtime,
+        ..Description::new("itchain")
+    };
+}
 
-    fn patience_ms(params: &Params) -> u64 {
-        properties::settle_ms(params)
+fn column_domain(id: &str) -> Domain {
+    match id {
+        "role" => Domain::Words(&["leader", "candidate", "ticking", "peer", "leaderless"]),
+        "stage" => Domain::Words(&["Idle", "Listens", "Propose", "Prevote", "PreCommit"]),
+        "term" | "height" => Domain::Number,
+        "leader" | "peers" | "members" | "votes" | "connected" | "dials" | "prevotes" | "precommits" => Domain::Nodes,
+        "world" => Domain::Pairs,
+        _ => Domain::Any,
     }
+}
 
-    fn health(cluster: &node::ClusterView<'_, Self>, in_flight: view::InFlight<'_>) -> Option<view::Assessment> {
-        Some(health::assess(cluster, in_flight))
-    }
+struct Messages;
 
-    fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
-        Self::warnings(rules, params, &pace.into()).into_iter().map(String::from).collect()
-    }
-
-    fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warning> {
-        warnings::warnings(rules, params, trips)
-    }
-
-    fn roles() -> &'static [RoleInfo] {
-        const {
-            &[
-                RoleInfo::unique("leader"),
-                RoleInfo::shared("peer"),
-                RoleInfo::shared("candidate"),
-                RoleInfo::shared("ticking"),
-                RoleInfo::shared("leaderless"),
-            ]
-        }
-    }
-
-    fn columns() -> &'static [Column<Self>] {
-        table::COLUMNS
-    }
-
-    fn detail_columns() -> &'static [&'static str] {
-        table::DETAILS
-    }
-
-    fn appearance() -> Appearance {
-        appearance::appearance()
-    }
-
-    fn message_style(message: &Message) -> MessageStyle {
+impl MessageFormat<ItChain> for Messages {
+    fn message_style(&self, message: &Message) -> MessageStyle {
         appearance::message_style(message)
     }
 
-    fn drawing(node: &NodeView<'_, Self>, column: &str) -> Option<Drawing> {
-        appearance::drawing(node, column)
-    }
-
-    fn is_timeout(timer: &Timer) -> bool {
-        matches!(timer, Timer::Election | Timer::View)
-    }
-
-    fn diagrams(run: &RunView<'_, Self>) -> Vec<Diagram> {
-        diagrams::diagrams(run)
-    }
-
-    fn column_domain(id: &str) -> Domain {
-        match id {
-            "role" => Domain::Words(&["leader", "candidate", "ticking", "peer", "leaderless"]),
-            "stage" => Domain::Words(&["Idle", "Listens", "Propose", "Prevote", "PreCommit"]),
-            "term" | "height" => Domain::Number,
-            "leader" | "peers" | "members" | "votes" | "connected" | "dials" | "prevotes" | "precommits" => {
-                Domain::Nodes
-            }
-            "world" => Domain::Pairs,
-            _ => Domain::Any,
-        }
-    }
-
-    fn relations() -> &'static [Relation<Self>] {
-        table::RELATIONS
-    }
-
-    fn sheets() -> &'static [Sheet<Self>] {
-        table::SHEETS
-    }
-
-    fn workload() -> Workload {
-        workload::WORKLOAD
-    }
-
-    fn requests() -> &'static [RequestForm] {
-        table::REQUESTS
-    }
-
-    fn openings() -> &'static [SearchStart] {
-        table::OPENINGS
-    }
-
-    fn facts() -> &'static [FactForm] {
-        table::FACTS
-    }
-
-    fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
-        explain::explain(note, me, roster)
-    }
-
-    fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Option<Phrase> {
-        Some(narration::narrate(note, state, roster).about(note_columns::of(note)))
-    }
-
-    fn note_kind(note: &Note) -> &'static str {
-        note.into()
-    }
-
-    fn note_kinds() -> &'static [&'static str] {
-        Note::VARIANTS
-    }
-
-    fn kind(message: &Message) -> &'static str {
+    fn kind(&self, message: &Message) -> &'static str {
         explain::kind(message)
     }
 
-    fn label(message: &Message) -> String {
+    fn label(&self, message: &Message) -> String {
         explain::label(message).to_owned()
     }
 
-    fn kinds() -> &'static [&'static str] {
+    fn kinds(&self) -> &'static [&'static str] {
         explain::KINDS
     }
 
-    fn describe(message: &Message, roster: &Roster) -> String {
+    fn describe(&self, message: &Message, roster: &Roster) -> String {
         explain::describe(message, roster)
     }
+}
 
-    fn timer_word(timer: &Timer, roster: &Roster) -> String {
-        explain::timer((*timer).into(), roster).0
+struct Timers;
+
+impl TimerFormat<ItChain> for Timers {
+    fn is_timeout(&self, timer: &Timer) -> bool {
+        matches!(timer, Timer::Election | Timer::View)
     }
 
-    fn timer_title(timer: &Timer, roster: &Roster) -> String {
-        explain::timer((*timer).into(), roster).1
+    fn timer_word(&self, timer: &Timer, roster: &Roster) -> String {
+        explain::timer(*timer, roster).0
     }
 
-    fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
+    fn timer_title(&self, timer: &Timer, roster: &Roster) -> String {
+        explain::timer(*timer, roster).1
+    }
+}
+
+struct Notes;
+
+impl Narrator<ItChain> for Notes {
+    fn narrate(&self, note: &Note, state: Option<&State>, roster: &Roster) -> Narration {
+        narration::narrate(note, state, roster).about(note_columns::of(note)).into()
+    }
+
+    fn note_kind(&self, note: &Note) -> &'static str {
+        note.into()
+    }
+
+    fn note_kinds(&self) -> &'static [&'static str] {
+        Note::VARIANTS
+    }
+}
+
+struct Requests;
+
+impl RequestFormat<ItChain> for Requests {
+    fn requests(&self) -> &'static [RequestForm] {
+        table::REQUESTS
+    }
+
+    fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Request, String> {
         script::read(words, roster)
     }
 
-    fn runtime_traits(_: &Params) -> RuntimeTraits {
+    fn request_in_words(&self, request: &Request, roster: &Roster) -> Option<String> {
+        Some(narration::request_in_words(request, roster))
+    }
+
+    fn request_info(&self, request: &Request, node: Option<&NodeView<'_, ItChain>>) -> Option<RequestInfo> {
+        evidence::request_info(request, node)
+    }
+
+    fn evidence(&self, receipt: &Receipt, node: &NodeView<'_, ItChain>, _: &[&Note]) -> Evidence {
+        evidence::evidence(receipt, node.state)
+    }
+
+    fn write_request(&self, request: &Request, roster: &Roster) -> String {
+        script::write(request, roster)
+    }
+}
+
+struct Runtime;
+
+impl RealTime<ItChain> for Runtime {
+    fn runtime_traits(&self, _: &Params) -> RuntimeTraits {
         let peers = Some(PeerDiscovery { column: "peers", verb: "join" });
         RuntimeTraits { peers, packet_format: Some(2), ..RuntimeTraits::default() }
     }
 
     /// It answers every request in the step that receives it.
-    fn keeps_request_ids(_: &State) -> bool {
+    fn keeps_request_ids(&self, _: &State) -> bool {
         true
-    }
-
-    fn request_in_words(request: &Request, roster: &Roster) -> Option<String> {
-        Some(narration::request_in_words(request, roster))
-    }
-
-    fn request_info(request: &Request, node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
-        evidence::request_info(request, node)
-    }
-
-    fn evidence(receipt: &Receipt, node: &NodeView<'_, Self>, _: &[&Note]) -> Evidence {
-        evidence::evidence(receipt, node.state)
-    }
-
-    fn write_request(request: &Request, roster: &Roster) -> String {
-        script::write(request, roster)
     }
 }

@@ -7,7 +7,6 @@ use crate::ledger::disk::Promise;
 use crate::message::Forgery;
 use crate::message::TableError;
 use crate::node::NodeId;
-use crate::presentation::explain;
 use crate::*;
 
 #[test]
@@ -18,7 +17,7 @@ fn the_explanation_names_the_topic_and_who_consumed_it() {
         .iter()
         .filter_map(|effect| match effect {
             crate::node::Effect::Note(note @ Note::Consumed { .. }) => {
-                Some(explain::explain(note, bench.ctx.me, &bench.ctx.roster))
+                Some(crate::presentation::narration::narrate(note, None, &bench.ctx.roster).sentence(bench.ctx.me, &bench.ctx.roster))
             }
             _ => None,
         })

@@ -219,6 +219,10 @@ impl<P: Protocol> Default for ParamsOf<P> {
 }
 
 impl<P: Protocol> ParamSet for ParamsOf<P> {
+    fn gaps(&self) -> Option<consensus_lab_api::loaded::Gaps> {
+        self.inner.gaps()
+    }
+
     fn cards(&self) -> Vec<ParamInfo> {
         let mut cards = self.inner.cards();
         cards.extend(self.net.cards());

@@ -6,7 +6,7 @@ use super::{carried, diagrams};
 use crate::adapter::null_sink::NullSink;
 use crate::adapter::socketed::{Note, Socketed};
 use crate::socket::{ReadRoutine, Socket};
-use crate::view::{Appearance, CellKind, ColumnStyle, Diagram, Drawing, Exhibit, MessageShape, MessageStyle, RunView};
+use crate::view::{Appearance, CellKind, ColumnStyle, Describe, Diagram, Drawing, MessageShape, MessageStyle, RunView};
 use crate::wire::chunk_reader::StreamPosition;
 use crate::wire::decoded::{self, decode};
 use crate::wire::{HEADER_BYTES, Wire};
@@ -28,12 +28,12 @@ const COLUMNS: &[ColumnStyle] = &[
 ];
 
 /// Whether no protocol runs above the sockets.
-fn is_alone<P: Exhibit>() -> bool {
-    P::KEY == NullSink::KEY
+fn is_alone<P: Describe>() -> bool {
+    P::DESCRIPTION.key == NullSink::DESCRIPTION.key
 }
 
-pub fn appearance<P: Exhibit>() -> Appearance {
-    let mut appearance = P::appearance();
+pub fn appearance<P: Describe>() -> Appearance {
+    let mut appearance = (P::DESCRIPTION.appearance)();
     appearance.link_relation = appearance.link_relation.or(Some("socket"));
     if is_alone::<P>() {
         appearance.columns = COLUMNS.to_vec();
@@ -48,9 +48,9 @@ pub fn appearance<P: Exhibit>() -> Appearance {
     appearance
 }
 
-pub fn drawing<P: Exhibit>(node: &Node<'_, P>, column: &str) -> Option<Drawing> {
+pub fn drawing<P: Describe>(node: &Node<'_, P>, column: &str) -> Option<Drawing> {
     if column != READING.id {
-        return P::drawing(&inner(node), column);
+        return (P::DESCRIPTION.drawing)(&inner(node), column);
     }
     let open = || node.state.net.sockets().filter(|pooled| pooled.is_open()).map(|pooled| &pooled.socket);
     let is_busy = |socket: &&Socket| socket.read_routine() != ReadRoutine::Waits(StreamPosition::Header { has: 0 });
@@ -72,10 +72,10 @@ pub fn drawing<P: Exhibit>(node: &Node<'_, P>, column: &str) -> Option<Drawing> 
     Some(Drawing::Bytes { peer: node.name(socket.peer()), label, fields, read })
 }
 
-pub fn message_style<P: Exhibit>(message: &Wire) -> MessageStyle {
+pub fn message_style<P: Describe>(message: &Wire) -> MessageStyle {
     let decoded = decode(message);
     if let Some(message) = carried::<P>(&decoded) {
-        return P::message_style(&message);
+        return P::DESCRIPTION.messages.message_style(&message);
     }
     let shape = match decoded::kind(&decoded) {
         Some("CREDIT" | "PROBE" | "ALIVE") => MessageShape::Heartbeat,
@@ -87,7 +87,7 @@ pub fn message_style<P: Exhibit>(message: &Wire) -> MessageStyle {
 }
 
 /// The sockets' diagrams, or those of the protocol above them, which sees only unfragmented messages.
-pub fn diagrams<P: Exhibit>(run: &RunView<'_, Socketed<P>>) -> Vec<Diagram> {
+pub fn diagrams<P: Describe>(run: &RunView<'_, Socketed<P>>) -> Vec<Diagram> {
     if is_alone::<P>() {
         return diagrams::diagrams(run);
     }
@@ -100,5 +100,5 @@ pub fn diagrams<P: Exhibit>(run: &RunView<'_, Socketed<P>>) -> Vec<Diagram> {
         Note::Inner(note) => Some((*at_ms, *node, note)),
         _ => None,
     }));
-    P::diagrams(&above)
+    (P::DESCRIPTION.diagrams)(&above)
 }

@@ -9,16 +9,19 @@ use crate::node::{ClusterView, NodeId};
 use crate::observer::Audience;
 use crate::properties::inner_view;
 use crate::view::HealthStatus::{Recovering, Split, Unavailable, Working};
-use crate::view::{Assessment, Exhibit, InFlight};
+use crate::view::{Assessment, Describe, InFlight};
 
-pub fn assess<P: Exhibit>(cluster: &ClusterView<'_, Socketed<P>>, in_flight: InFlight<'_>) -> Option<Assessment> {
+pub fn assess<P: Describe>(cluster: &ClusterView<'_, Socketed<P>>, in_flight: InFlight<'_>) -> Option<Assessment> {
     let deaf: Vec<NodeId> = cluster.active().filter(|(_, state)| is_deaf(&state.net)).map(|(node, _)| node).collect();
-    if P::KEY == NullSink::KEY {
+    if P::DESCRIPTION.key == NullSink::DESCRIPTION.key {
         return Some(assess_sockets(cluster, &deaf));
     }
     let reaches =
         |from, to| (cluster.reaches)(from, to) && (from == to || !(deaf.contains(&from) || deaf.contains(&to)));
-    P::health(&ClusterView { reaches: &reaches, groups: OnceCell::new(), ..inner_view(cluster) }, in_flight)
+    (P::DESCRIPTION.health)(
+        &ClusterView { reaches: &reaches, groups: OnceCell::new(), ..inner_view(cluster) },
+        in_flight,
+    )
 }
 
 fn is_deaf(net: &Net) -> bool {
@@ -26,7 +29,7 @@ fn is_deaf(net: &Net) -> bool {
     is_stalled || net.status() != NetStatus::Listening
 }
 
-fn assess_sockets<P: Exhibit>(cluster: &ClusterView<'_, Socketed<P>>, deaf: &[NodeId]) -> Assessment {
+fn assess_sockets<P: Describe>(cluster: &ClusterView<'_, Socketed<P>>, deaf: &[NodeId]) -> Assessment {
     let active: Vec<NodeId> = cluster.active().map(|(node, _)| node).collect();
     if active.len() < 2 {
         return Unavailable.because("There is nobody to send to", format!("Only {} is running", cluster.list(&active)));

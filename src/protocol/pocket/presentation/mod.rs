@@ -6,6 +6,7 @@ mod explain;
 mod health;
 pub mod narration;
 mod note_columns;
+mod null_sink;
 mod script;
 mod table;
 mod warnings;
@@ -15,460 +16,319 @@ use std::sync::Arc;
 
 use strum::VariantNames;
 
-use crate::adapter::{self, null_sink, static_cache};
+use crate::adapter::{self, static_cache};
 use crate::net::note::BroadcastNote;
-use crate::node::{self, NodeId, Roster};
+use crate::node::{self, Roster};
 use crate::view::{
-    self, Appearance, Column, Content, Diagram, Domain, Drawing, Evidence, Exhibit, FactForm, MessageShape,
-    MessageStyle, NodeView, Obstacle, Pace, Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo,
-    RoundTrips, RunView, RuntimeTraits, SearchStart, Sheet, TextLimit, Tolerance, Warning, Workload,
+    Column, ComputedLists, Describe, Description, Domain, Evidence, KeyValueModel, MessageFormat, MessageStyle, Narration, Narrator, NodeView, Obstacle, RealTime, Receipt, Relation, RequestForm, RequestFormat, RequestInfo, RoundTrips,
+    RuntimeTraits, SearchStart, Sheet, TextLimit, TimerFormat, Warning, lists,
 };
 use crate::wire::Wire;
 use crate::wire::decoded::{self, Decoded, decode};
-use crate::wire::domain_message::{self, DomainMessage, Payload};
+use crate::wire::domain_message::{DomainMessage, Payload};
 use crate::{NetNote, Note, NullSink, ParamsOf, Request, RulesOf, SocketNote, Socketed, State, Timer, net, socket};
 
-impl<P: Exhibit> Exhibit for Socketed<P> {
-    const KEY: &'static str = P::KEY;
-    const TITLE: &'static str = P::TITLE;
-    const SUMMARY: &'static str = P::SUMMARY;
-    const WELCOME: &'static str = P::WELCOME;
-    const PROOF: Proof = P::PROOF;
-    const TOLERANCE: Option<Tolerance> = P::TOLERANCE;
+impl<P: Describe> Describe for Socketed<P> {
+    const DESCRIPTION: Description<Self> = Description {
+        title: P::DESCRIPTION.title,
+        summary: P::DESCRIPTION.summary,
+        welcome: P::DESCRIPTION.welcome,
+        proof: P::DESCRIPTION.proof,
+        tolerance: P::DESCRIPTION.tolerance,
+        convergence_timeout_ms: |params| {
+            (P::DESCRIPTION.convergence_timeout_ms)(&params.inner) + params.net.patience_ms()
+        },
+        health: health::assess,
+        warnings: warnings::<P>,
+        roles: P::DESCRIPTION.roles,
+        appearance: appearance::appearance::<P>,
+        drawing: appearance::drawing,
+        diagrams: appearance::diagrams,
+        column_domain: column_domain::<P>,
+        workload: P::DESCRIPTION.workload,
+        facts: P::DESCRIPTION.facts,
+        messages: &Messages,
+        timers: &Timers,
+        notes: &Notes,
+        requests: &Requests,
+        key_value_model: &KeyValues,
+        real_time: &Runtime,
+        computed: Some(&Lists),
+        ..Description::new(P::DESCRIPTION.key)
+    };
+}
 
-    fn patience_ms(params: &ParamsOf<P>) -> u64 {
-        P::patience_ms(&params.inner) + params.net.patience_ms()
-    }
+fn warnings<P: Describe>(rules: &RulesOf<P>, params: &ParamsOf<P>, trips: &RoundTrips) -> Vec<Warning> {
+    let own = warnings::warnings(&rules.net, &params.net, trips, P::DESCRIPTION.key == NullSink::DESCRIPTION.key);
+    let mut trips = trips.clone();
+    trips.dials_ms = warnings::dials_ms(&rules.net, &params.net, &trips);
+    (P::DESCRIPTION.warnings)(&rules.inner, &params.inner, &trips).into_iter().chain(own).collect()
+}
 
-    fn gaps(params: &ParamsOf<P>) -> Option<consensus_lab_api::loaded::Gaps> {
-        P::gaps(&params.inner)
-    }
+fn column_domain<P: Describe>(id: &str) -> Domain {
+    // If both layers have a column with this id, the consensus layer's takes precedence.
+    let is_inner = lists::columns::<P>().iter().any(|column| column.id == id);
+    if is_inner { (P::DESCRIPTION.column_domain)(id) } else { table::domain(id) }
+}
 
-    fn health(cluster: &node::ClusterView<'_, Self>, in_flight: view::InFlight<'_>) -> Option<view::Assessment> {
-        health::assess(cluster, in_flight)
-    }
+struct Lists;
 
-    fn hindrances(rules: &RulesOf<P>, params: &ParamsOf<P>, pace: Pace) -> Vec<String> {
-        Self::warnings(rules, params, &pace.into()).into_iter().map(String::from).collect()
-    }
-
-    fn warnings(rules: &RulesOf<P>, params: &ParamsOf<P>, trips: &RoundTrips) -> Vec<Warning> {
-        let own = warnings::warnings(&rules.net, &params.net, trips, P::KEY == NullSink::KEY);
-        let mut trips = trips.clone();
-        trips.dials_ms = warnings::dials_ms(&rules.net, &params.net, &trips);
-        P::warnings(&rules.inner, &params.inner, &trips).into_iter().chain(own).collect()
-    }
-
-    fn roles() -> &'static [RoleInfo] {
-        P::roles()
-    }
-
-    fn columns() -> &'static [Column<Self>] {
+impl<P: Describe> ComputedLists<Socketed<P>> for Lists {
+    fn columns(&self) -> &'static [Column<Socketed<P>>] {
         table::columns::<P>()
     }
 
-    fn detail_columns() -> &'static [&'static str] {
+    fn detail_columns(&self) -> &'static [&'static str] {
         table::detail_columns::<P>()
     }
 
-    fn appearance() -> Appearance {
-        appearance::appearance::<P>()
-    }
-
-    fn drawing(node: &NodeView<'_, Self>, column: &str) -> Option<Drawing> {
-        appearance::drawing(node, column)
-    }
-
-    fn message_style(message: &Wire) -> MessageStyle {
-        appearance::message_style::<P>(message)
-    }
-
-    fn is_timeout(timer: &Timer<P>) -> bool {
-        match timer {
-            Timer::Inner(timer) => P::is_timeout(timer),
-            Timer::Net(timer) => {
-                let is_reply_awaited = matches!(timer, net::NetTimer::Socket(_, socket::SocketTimer::Request(_)));
-                P::KEY == NullSink::KEY && is_reply_awaited
-            }
-        }
-    }
-
-    fn diagrams(run: &RunView<'_, Self>) -> Vec<Diagram> {
-        appearance::diagrams(run)
-    }
-
-    fn column_domain(id: &str) -> Domain {
-        // If both layers have a column with this id, the consensus layer's takes precedence.
-        let is_inner = P::columns().iter().any(|column| column.id == id);
-        if is_inner { P::column_domain(id) } else { table::domain(id) }
-    }
-
-    fn relations() -> &'static [Relation<Self>] {
+    fn relations(&self) -> &'static [Relation<Socketed<P>>] {
         table::relations::<P>()
     }
 
-    fn sheets() -> &'static [Sheet<Self>] {
+    fn sheets(&self) -> &'static [Sheet<Socketed<P>>] {
         table::sheets::<P>()
     }
 
-    fn workload() -> Workload {
-        P::workload()
-    }
-
-    fn requests() -> &'static [RequestForm] {
-        table::requests::<P>()
-    }
-
-    fn openings() -> &'static [SearchStart] {
-        static_cache::cached::<Self, _>("openings", || {
+    fn search_starts(&self) -> &'static [SearchStart] {
+        static_cache::cached::<Socketed<P>, _>("search starts", || {
             // Manual `deliver` steps do not work over sockets, which need a handshake first and deliver in order.
-            P::openings().iter().copied().filter(|opening| !opening.script.contains(" deliver ")).collect()
+            lists::search_starts::<P>().iter().copied().filter(|start| !start.script.contains(" deliver ")).collect()
         })
     }
+}
 
-    fn facts() -> &'static [FactForm] {
-        P::facts()
+struct Messages;
+
+impl<P: Describe> MessageFormat<Socketed<P>> for Messages {
+    fn message_style(&self, message: &Wire) -> MessageStyle {
+        appearance::message_style::<P>(message)
     }
 
-    fn explain(note: &Note<P>, me: NodeId, roster: &Roster) -> String {
-        match note {
-            Note::Net(note) => narration::narrate(note, roster).sentence(me, roster),
-            Note::Inner(note) => P::explain(note, me, roster),
-            Note::NoMessage(from) => narration::no_message(*from).sentence(me, roster),
+    fn kind(&self, message: &Wire) -> &'static str {
+        kind::<P>(message)
+    }
+
+    fn label(&self, message: &Wire) -> String {
+        let decoded = decode(message);
+        match carried::<P>(&decoded) {
+            Some(inner) if kind::<P>(message) == P::DESCRIPTION.messages.kind(&inner) => {
+                P::DESCRIPTION.messages.label(&inner)
+            }
+            _ => decoded::label(message, &decoded).unwrap_or_else(|| kind::<P>(message).to_ascii_lowercase()),
         }
     }
 
-    fn narrate(note: &Note<P>, state: Option<&State<P>>, roster: &Roster) -> Option<Phrase> {
+    fn kinds(&self) -> &'static [&'static str] {
+        static_cache::cached::<Socketed<P>, _>("kinds", || [P::DESCRIPTION.messages.kinds(), &decoded::KINDS].concat())
+    }
+
+    fn describe(&self, message: &Wire, roster: &Roster) -> String {
+        let decoded = decode(message);
+        let carried = carried::<P>(&decoded).map(|message| P::DESCRIPTION.messages.describe(&message, roster));
+        explain::envelope(message, &decoded, carried, roster)
+    }
+
+    fn fields_json(&self, message: &Wire) -> String {
+        carried::<P>(&decode(message)).map(|message| P::DESCRIPTION.messages.fields_json(&message)).unwrap_or_default()
+    }
+}
+
+struct Timers;
+
+impl<P: Describe> TimerFormat<Socketed<P>> for Timers {
+    fn is_timeout(&self, timer: &Timer<P>) -> bool {
+        match timer {
+            Timer::Inner(timer) => P::DESCRIPTION.timers.is_timeout(timer),
+            Timer::Net(timer) => {
+                let is_reply_awaited = matches!(timer, net::NetTimer::Socket(_, socket::SocketTimer::Request(_)));
+                P::DESCRIPTION.key == NullSink::DESCRIPTION.key && is_reply_awaited
+            }
+        }
+    }
+
+    fn timer_word(&self, timer: &Timer<P>, roster: &Roster) -> String {
+        match timer {
+            Timer::Net(timer) => explain::timer_word(*timer, roster),
+            Timer::Inner(timer) => P::DESCRIPTION.timers.timer_word(timer, roster),
+        }
+    }
+
+    fn timer_title(&self, timer: &Timer<P>, roster: &Roster) -> String {
+        match timer {
+            Timer::Net(timer) => explain::timer_title(*timer, roster),
+            Timer::Inner(timer) => P::DESCRIPTION.timers.timer_title(timer, roster),
+        }
+    }
+}
+
+struct Notes;
+
+impl<P: Describe> Narrator<Socketed<P>> for Notes {
+    fn narrate(&self, note: &Note<P>, state: Option<&State<P>>, roster: &Roster) -> Narration {
         match note {
             Note::Net(note) => {
-                Some(narration::narrate_in(note, state.map(|state| &state.net), roster).about(note_columns::of(note)))
+                narration::narrate_in(note, state.map(|state| &state.net), roster).about(note_columns::of(note)).into()
             }
-            Note::Inner(note) => P::narrate(note, state.map(|state| &state.inner), roster),
-            Note::NoMessage(from) => Some(narration::no_message(*from)),
+            Note::Inner(note) => P::DESCRIPTION.notes.narrate(note, state.map(|state| &state.inner), roster),
+            Note::NoMessage(from) => narration::no_message(*from).into(),
         }
     }
 
-    fn note_kind(note: &Note<P>) -> &'static str {
+    fn note_kind(&self, note: &Note<P>) -> &'static str {
         match note {
             Note::Net(NetNote::Socket { note, .. }) => note.into(),
             Note::Net(NetNote::Broadcast(note)) => note.into(),
             Note::Net(note) => note.into(),
-            Note::Inner(note) => P::note_kind(note),
+            Note::Inner(note) => P::DESCRIPTION.notes.note_kind(note),
             Note::NoMessage(_) => NO_MESSAGE,
         }
     }
 
-    fn note_kinds() -> &'static [&'static str] {
-        static_cache::cached::<Self, _>("notes", || {
+    fn note_kinds(&self) -> &'static [&'static str] {
+        static_cache::cached::<Socketed<P>, _>("notes", || {
             // Notes of sockets and broadcasts have kinds of their own.
             let own = NetNote::VARIANTS.iter().copied().filter(|kind| !["Socket", "Broadcast"].contains(kind));
-            let others = [P::note_kinds(), SocketNote::VARIANTS, BroadcastNote::VARIANTS, &[NO_MESSAGE]].concat();
+            let others =
+                [P::DESCRIPTION.notes.note_kinds(), SocketNote::VARIANTS, BroadcastNote::VARIANTS, &[NO_MESSAGE]]
+                    .concat();
             own.chain(others).collect()
         })
     }
 
-    fn kind(message: &Wire) -> &'static str {
-        let decoded = decode(message);
-        decoded::kind(&decoded).unwrap_or_else(|| carried::<P>(&decoded).map_or("BYTES", |message| P::kind(&message)))
+    fn outranks(&self, later: &Note<P>, first: &Note<P>) -> bool {
+        matches!((later, first), (Note::Inner(later), Note::Inner(first)) if P::DESCRIPTION.notes.outranks(later, first))
+    }
+}
+
+struct Requests;
+
+impl<P: Describe> RequestFormat<Socketed<P>> for Requests {
+    fn requests(&self) -> &'static [RequestForm] {
+        table::requests::<P>()
     }
 
-    fn label(message: &Wire) -> String {
-        let decoded = decode(message);
-        match carried::<P>(&decoded) {
-            Some(inner) if Self::kind(message) == P::kind(&inner) => P::label(&inner),
-            _ => decoded::label(message, &decoded).unwrap_or_else(|| Self::kind(message).to_ascii_lowercase()),
-        }
-    }
-
-    fn kinds() -> &'static [&'static str] {
-        static_cache::cached::<Self, _>("kinds", || [P::kinds(), &decoded::KINDS].concat())
-    }
-
-    fn describe(message: &Wire, roster: &Roster) -> String {
-        let decoded = decode(message);
-        let carried = carried::<P>(&decoded).map(|message| P::describe(&message, roster));
-        explain::envelope(message, &decoded, carried, roster)
-    }
-
-    fn fields_json(message: &Wire) -> String {
-        carried::<P>(&decode(message)).map(|message| P::fields_json(&message)).unwrap_or_default()
-    }
-
-    fn timer_word(timer: &Timer<P>, roster: &Roster) -> String {
-        match timer {
-            Timer::Net(timer) => explain::timer_word(*timer, roster),
-            Timer::Inner(timer) => P::timer_word(timer, roster),
-        }
-    }
-
-    fn timer_title(timer: &Timer<P>, roster: &Roster) -> String {
-        match timer {
-            Timer::Net(timer) => explain::timer_title(*timer, roster),
-            Timer::Inner(timer) => P::timer_title(timer, roster),
-        }
-    }
-
-    fn read_request(words: &[&str], roster: &Roster) -> Result<Request<P>, String> {
+    fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Request<P>, String> {
         let is_order = words.first().is_some_and(|verb| script::VERBS.contains(verb));
         if is_order {
             script::read(words, roster).map(Request::Net).map_err(|error| error.to_string())
         } else {
-            P::read_request(words, roster).map(Request::Inner)
+            P::DESCRIPTION.requests.read_request(words, roster).map(Request::Inner)
         }
     }
 
-    fn outranks(later: &Note<P>, first: &Note<P>) -> bool {
-        matches!((later, first), (Note::Inner(later), Note::Inner(first)) if P::outranks(later, first))
+    fn request_in_words(&self, request: &Request<P>, roster: &Roster) -> Option<String> {
+        match request {
+            Request::Net(order) => narration::order_in_words(order, roster),
+            Request::Inner(request) => P::DESCRIPTION.requests.request_in_words(request, roster),
+        }
     }
 
-    fn client_of(request: &Request<P>) -> Option<&str> {
+    fn request_info(&self, request: &Request<P>, node: Option<&NodeView<'_, Socketed<P>>>) -> Option<RequestInfo> {
+        match request {
+            Request::Net(order) => narration::order_info(order),
+            Request::Inner(request) => P::DESCRIPTION.requests.request_info(request, node.map(table::inner).as_ref()),
+        }
+    }
+
+    fn evidence(&self, receipt: &Receipt, node: &NodeView<'_, Socketed<P>>, notes: &[&Note<P>]) -> Evidence {
+        let inner = notes.iter().filter_map(|note| match note {
+            adapter::socketed::Note::Inner(note) => Some(note),
+            _ => None,
+        });
+        P::DESCRIPTION.requests.evidence(receipt, &table::inner(node), &inner.collect::<Vec<_>>())
+    }
+
+    fn write_request(&self, request: &Request<P>, roster: &Roster) -> String {
+        match request {
+            Request::Net(order) => script::write(order, roster),
+            Request::Inner(request) => P::DESCRIPTION.requests.write_request(request, roster),
+        }
+    }
+}
+
+struct KeyValues;
+
+impl<P: Describe> KeyValueModel<Socketed<P>> for KeyValues {
+    fn client_of<'a>(&self, request: &'a Request<P>) -> Option<&'a str> {
         match request {
             Request::Net(_) => None,
-            Request::Inner(request) => P::client_of(request),
+            Request::Inner(request) => P::DESCRIPTION.key_value_model.client_of(request),
         }
     }
 
-    fn runtime_traits(params: &ParamsOf<P>) -> RuntimeTraits {
-        let mut traits = P::runtime_traits(&params.inner);
+    fn is_read(&self, request: &Request<P>) -> bool {
+        matches!(request, Request::Inner(request) if P::DESCRIPTION.key_value_model.is_read(request))
+    }
+
+    fn is_failed_comparison(&self, request: &Request<P>, why: &str) -> bool {
+        matches!(request, Request::Inner(request) if P::DESCRIPTION.key_value_model.is_failed_comparison(request, why))
+    }
+
+    fn takes_effect_once(&self, request: &Request<P>) -> bool {
+        matches!(request, Request::Inner(request) if P::DESCRIPTION.key_value_model.takes_effect_once(request))
+    }
+
+    fn key_of(&self, request: &Request<P>) -> Option<Arc<str>> {
+        match request {
+            Request::Net(_) => None,
+            Request::Inner(request) => P::DESCRIPTION.key_value_model.key_of(request),
+        }
+    }
+
+    fn held_after(&self, request: &Request<P>, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>> {
+        match request {
+            Request::Net(_) => None,
+            Request::Inner(request) => P::DESCRIPTION.key_value_model.held_after(request, held, answer),
+        }
+    }
+}
+
+struct Runtime;
+
+impl<P: Describe> RealTime<Socketed<P>> for Runtime {
+    fn runtime_traits(&self, params: &ParamsOf<P>) -> RuntimeTraits {
+        let mut traits = P::DESCRIPTION.real_time.runtime_traits(&params.inner);
         traits.text_verbs.extend(["send", "transmit", "ask", "broadcast"]);
         // The response to `ask` repeats its text, and only this much of it is kept.
         traits.text_limit = Some(TextLimit { verb: "ask", chars_max: net::SHOWN_CHARS_MAX });
         traits
     }
 
-    fn obstacle(state: &State<P>) -> Option<Obstacle> {
-        P::obstacle(&state.inner)
+    fn obstacle(&self, state: &State<P>) -> Option<Obstacle> {
+        P::DESCRIPTION.real_time.obstacle(&state.inner)
     }
 
-    fn keeps_request_ids(state: &State<P>) -> bool {
-        P::keeps_request_ids(&state.inner)
+    fn keeps_request_ids(&self, state: &State<P>) -> bool {
+        P::DESCRIPTION.real_time.keeps_request_ids(&state.inner)
     }
 
-    fn shorten_reply(request: &mut Request<P>, answer: &mut node::Answer) {
+    fn shorten_reply(&self, request: &mut Request<P>, answer: &mut node::Answer) {
         if let Request::Inner(request) = request {
-            P::shorten_reply(request, answer);
+            P::DESCRIPTION.real_time.shorten_reply(request, answer);
         }
     }
 
-    fn disk_excess_bytes(disk: &<Self as node::Protocol>::Durable) -> usize {
-        P::disk_excess_bytes(&disk.inner)
-    }
-
-    fn is_read(request: &Request<P>) -> bool {
-        matches!(request, Request::Inner(request) if P::is_read(request))
-    }
-
-    fn is_failed_comparison(request: &Request<P>, why: &str) -> bool {
-        matches!(request, Request::Inner(request) if P::is_failed_comparison(request, why))
-    }
-
-    fn takes_effect_once(request: &Request<P>) -> bool {
-        matches!(request, Request::Inner(request) if P::takes_effect_once(request))
-    }
-
-    fn key_of(request: &Request<P>) -> Option<Arc<str>> {
-        match request {
-            Request::Net(_) => None,
-            Request::Inner(request) => P::key_of(request),
-        }
-    }
-
-    fn held_after(request: &Request<P>, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>> {
-        match request {
-            Request::Net(_) => None,
-            Request::Inner(request) => P::held_after(request, held, answer),
-        }
-    }
-
-    fn request_in_words(request: &Request<P>, roster: &Roster) -> Option<String> {
-        match request {
-            Request::Net(order) => narration::order_in_words(order, roster),
-            Request::Inner(request) => P::request_in_words(request, roster),
-        }
-    }
-
-    fn request_info(request: &Request<P>, node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
-        match request {
-            Request::Net(order) => narration::order_info(order),
-            Request::Inner(request) => P::request_info(request, node.map(table::inner).as_ref()),
-        }
-    }
-
-    fn evidence(receipt: &Receipt, node: &NodeView<'_, Self>, notes: &[&Self::Note]) -> Evidence {
-        let inner = notes.iter().filter_map(|note| match note {
-            adapter::socketed::Note::Inner(note) => Some(note),
-            _ => None,
-        });
-        P::evidence(receipt, &table::inner(node), &inner.collect::<Vec<_>>())
-    }
-
-    fn write_request(request: &Request<P>, roster: &Roster) -> String {
-        match request {
-            Request::Net(order) => script::write(order, roster),
-            Request::Inner(request) => P::write_request(request, roster),
-        }
+    fn disk_excess_bytes(&self, disk: &adapter::socketed::Durable<P>) -> usize {
+        P::DESCRIPTION.real_time.disk_excess_bytes(&disk.inner)
     }
 }
 
 /// The note kind for a payload that is not a valid consensus message.
 const NO_MESSAGE: &str = "NoMessage";
 
+fn kind<P: Describe>(message: &Wire) -> &'static str {
+        let decoded = decode(message);
+        decoded::kind(&decoded)
+            .unwrap_or_else(|| carried::<P>(&decoded).map_or("BYTES", |message| P::DESCRIPTION.messages.kind(&message)))
+}
+
 /// The consensus message in a wire message, if it contains exactly one.
-fn carried<P: Exhibit>(decoded: &Decoded) -> Option<P::Message> {
+fn carried<P: Describe>(decoded: &Decoded) -> Option<P::Message> {
     match decoded {
         Decoded::Chunk { domain: Some(DomainMessage { payload: Payload::Consensus { bytes, .. }, .. }), .. } => {
             P::decode(bytes)
         }
         _ => None,
-    }
-}
-
-impl Exhibit for NullSink {
-    const KEY: &'static str = "pocket";
-    const TITLE: &'static str = "Pocket-style sockets";
-    const SUMMARY: &'static str = "A node’s transport layer: socket state machines, chunks, requests and broadcasts.";
-    const WELCOME: &'static str = include_str!("welcome.txt");
-    const PROOF: Proof =
-        Proof { ask: "broadcast k{n} at {node}", shows: "broadcasts everyone has {node}#1", nodes_min: 3 };
-    const TOLERANCE: Option<Tolerance> = Some(workload::TOLERANCE);
-
-    fn patience_ms((): &()) -> u64 {
-        0
-    }
-
-    fn columns() -> &'static [Column<Self>] {
-        &[Column {
-            id: "consensus",
-            title: "Consensus",
-            help: "Messages delivered to the consensus layer, newest last.",
-            is_durable: false,
-            cell: &|node: &NodeView<'_, Self>| {
-                let texts = node.state.texts.iter().map(|(from, text)| format!("{}:{text}", node.name(*from)));
-                let values: Vec<String> = texts.collect();
-                let text = if values.is_empty() { "–".to_owned() } else { values.join(" · ") };
-                Content { text, values, tone: "" }
-            },
-        }]
-    }
-
-    fn relations() -> &'static [Relation<Self>] {
-        &[]
-    }
-
-    fn openings() -> &'static [SearchStart] {
-        &[
-            SearchStart {
-                id: "talk",
-                title: "a text on its way",
-                script: "nodes b c d\nat 1s send hello to c at b\nrun 1s",
-                asks: &[],
-                steps: &[],
-                window_ms: 2_000,
-            },
-            SearchStart {
-                id: "broadcast",
-                title: "a broadcast to nine nodes",
-                script: "nodes a b c d e f g h i\nspacing 0ms\nat 1s broadcast news at a\nrun 1s",
-                asks: &["broadcast more", "fail decode with b"],
-                steps: &[],
-                window_ms: 2_000,
-            },
-            SearchStart {
-                id: "no-clean-up",
-                title: "two nodes without the clean-up",
-                script: "nodes b a\nspacing 0ms\nrules +redundancy -clean_up\nrun 0s",
-                asks: &["broadcast more", "fail decode with b"],
-                steps: &[],
-                window_ms: 2_000,
-            },
-            SearchStart {
-                id: "cut-off",
-                title: "a node that is cut off from both neighbours",
-                script: "nodes a b c d\nspacing 0ms\nrules +offer_missed\n\
-                         at 100ms cut b - c\nat 100ms cut c - d\nrun 100ms",
-                asks: &["broadcast more"],
-                steps: &[],
-                window_ms: 200,
-            },
-        ]
-    }
-
-    fn workload() -> Workload {
-        workload::WORKLOAD
-    }
-
-    fn requests() -> &'static [RequestForm] {
-        &[RequestForm {
-            verb: "send",
-            line: "send {text} to {node}",
-            title: "Send",
-            help: "The node’s consensus layer sends a message to another node.",
-            example: "",
-        }]
-    }
-
-    fn explain(note: &null_sink::TextNote, me: NodeId, roster: &Roster) -> String {
-        narration::text_note(note).sentence(me, roster)
-    }
-
-    fn narrate(note: &null_sink::TextNote, _: Option<&null_sink::ReceivedText>, _: &Roster) -> Option<Phrase> {
-        Some(narration::text_note(note).about(&["consensus"]))
-    }
-
-    fn note_kind(note: &null_sink::TextNote) -> &'static str {
-        note.into()
-    }
-
-    fn note_kinds() -> &'static [&'static str] {
-        null_sink::TextNote::VARIANTS
-    }
-
-    fn label(_: &domain_message::Text) -> String {
-        "text".to_owned()
-    }
-
-    fn message_style(_: &domain_message::Text) -> MessageStyle {
-        MessageStyle::new(MessageShape::Payload, None)
-    }
-
-    fn kind(_: &domain_message::Text) -> &'static str {
-        // A text for the consensus layer.
-        "TEXT"
-    }
-
-    fn kinds() -> &'static [&'static str] {
-        &["TEXT"]
-    }
-
-    fn describe(domain_message::Text(text): &domain_message::Text, _: &Roster) -> String {
-        text.clone()
-    }
-
-    fn timer_word((): &(), _: &Roster) -> String {
-        String::new()
-    }
-
-    fn timer_title((): &(), _: &Roster) -> String {
-        String::new()
-    }
-
-    fn keeps_request_ids(_: &Self::State) -> bool {
-        true
-    }
-
-    fn read_request(words: &[&str], roster: &Roster) -> Result<null_sink::Send, String> {
-        script::read_send(words, roster).map_err(|error| error.to_string())
-    }
-
-    fn request_in_words(null_sink::Send { to, text }: &null_sink::Send, roster: &Roster) -> Option<String> {
-        Some(format!("send “{text}” to {}", roster.name(*to)))
-    }
-
-    fn request_info(send: &null_sink::Send, _: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
-        Some(narration::text_info(&send.text))
-    }
-
-    fn write_request(null_sink::Send { to, text }: &null_sink::Send, roster: &Roster) -> String {
-        format!("send {text} to {}", roster.name(*to))
     }
 }

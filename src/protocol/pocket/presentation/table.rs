@@ -10,13 +10,13 @@ use crate::adapter::socketed::Socketed;
 use crate::adapter::static_cache::cached;
 use crate::net::Pooled;
 use crate::node::NodeId;
-use crate::view::{Column, Content, Exhibit, NodeView, Pair, Relation, RequestForm, Sheet, SheetRows};
+use crate::view::{Column, Content, Describe, NodeView, Pair, Relation, RequestForm, Sheet, SheetRows, lists};
 
 /// A view of one node.
 pub(super) type Node<'a, P> = NodeView<'a, Socketed<P>>;
 
 /// The view of a node's consensus layer.
-pub(super) fn inner<'a, P: Exhibit>(node: &'a Node<'_, P>) -> NodeView<'a, P> {
+pub(super) fn inner<'a, P: Describe>(node: &'a Node<'_, P>) -> NodeView<'a, P> {
     NodeView {
         me: node.me,
         state: &node.state.inner,
@@ -30,7 +30,7 @@ pub(super) fn inner<'a, P: Exhibit>(node: &'a Node<'_, P>) -> NodeView<'a, P> {
 pub use columns::domain;
 
 /// The consensus layer's columns, followed by the sockets' columns.
-pub fn columns<P: Exhibit>() -> &'static [Column<Socketed<P>>] {
+pub fn columns<P: Describe>() -> &'static [Column<Socketed<P>>] {
     cached::<Socketed<P>, _>("columns", || {
         let wrap = |column: &'static Column<P>| Column {
             id: column.id,
@@ -39,21 +39,21 @@ pub fn columns<P: Exhibit>() -> &'static [Column<Socketed<P>>] {
             is_durable: column.is_durable,
             cell: Box::leak(Box::new(move |node: &Node<'_, P>| (column.cell)(&inner(node)))),
         };
-        P::columns().iter().map(wrap).chain(columns::own()).collect()
+        lists::columns::<P>().iter().map(wrap).chain(columns::own()).collect()
     })
 }
 
 /// The detail columns. Underneath a real protocol, these include all of the sockets' columns except `sockets`.
-pub fn detail_columns<P: Exhibit>() -> &'static [&'static str] {
+pub fn detail_columns<P: Describe>() -> &'static [&'static str] {
     cached::<Socketed<P>, _>("detail columns", || {
-        let is_alone = P::KEY == <NullSink as Exhibit>::KEY;
+        let is_alone = P::DESCRIPTION.key == NullSink::DESCRIPTION.key;
         let own = if is_alone { columns::DETAILS.to_vec() } else { columns::all_but_sockets::<P>() };
-        [P::detail_columns(), &own].concat()
+        [lists::detail_columns::<P>(), &own].concat()
     })
 }
 
 /// The consensus layer's grids, followed by the socket grid.
-pub fn relations<P: Exhibit>() -> &'static [Relation<Socketed<P>>] {
+pub fn relations<P: Describe>() -> &'static [Relation<Socketed<P>>] {
     cached::<Socketed<P>, _>("relations", || {
         let wrap = |relation: &'static Relation<P>| Relation {
             id: relation.id,
@@ -67,12 +67,12 @@ pub fn relations<P: Exhibit>() -> &'static [Relation<Socketed<P>>] {
             help: "→ outbound socket, ← inbound socket, … not open yet.",
             pair: &|node: &Node<'_, P>, other| socket(node, other),
         };
-        P::relations().iter().map(wrap).chain([own]).collect()
+        lists::relations::<P>().iter().map(wrap).chain([own]).collect()
     })
 }
 
 /// The consensus layer's sheets, followed by the sockets' sheets.
-pub fn sheets<P: Exhibit>() -> &'static [Sheet<Socketed<P>>] {
+pub fn sheets<P: Describe>() -> &'static [Sheet<Socketed<P>>] {
     cached::<Socketed<P>, _>("sheets", || {
         let wrap = |sheet: &'static Sheet<P>| Sheet {
             id: sheet.id,
@@ -82,13 +82,13 @@ pub fn sheets<P: Exhibit>() -> &'static [Sheet<Socketed<P>>] {
             columns: sheet.columns,
             rows: Box::leak(Box::new(move |node: &Node<'_, P>, rows: &mut SheetRows| (sheet.rows)(&inner(node), rows))),
         };
-        P::sheets().iter().map(wrap).chain(sheets::own()).collect()
+        lists::sheets::<P>().iter().map(wrap).chain(sheets::own()).collect()
     })
 }
 
 /// The consensus layer's request forms, followed by the network module's commands.
-pub fn requests<P: Exhibit>() -> &'static [RequestForm] {
-    cached::<Socketed<P>, _>("requests", || [P::requests(), ORDERS].concat())
+pub fn requests<P: Describe>() -> &'static [RequestForm] {
+    cached::<Socketed<P>, _>("requests", || [P::DESCRIPTION.requests.requests(), ORDERS].concat())
 }
 
 const ORDERS: &[RequestForm] = &[
@@ -172,7 +172,7 @@ fn bad_unless_zero(count: u64) -> Content {
     if count == 0 { Content::number(count) } else { Content::number(count).toned("bad") }
 }
 
-fn socket<P: Exhibit>(node: &Node<'_, P>, other: NodeId) -> Pair {
+fn socket<P: Describe>(node: &Node<'_, P>, other: NodeId) -> Pair {
     let (me, them) = (node.name(node.me), node.name(other));
     let sockets: Vec<&Pooled> = node.state.net.sockets_with(other).collect();
     let Some(first) = sockets.iter().find(|pooled| pooled.is_open()).or(sockets.first()) else {

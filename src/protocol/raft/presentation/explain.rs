@@ -1,19 +1,12 @@
 //! Labels and descriptions of Raft's messages. The text for notes is in `narration`.
 
-use crate::node::{Answer, NodeId, Roster};
+use crate::node::{Answer, Roster};
 
-use super::narration::narrate;
 use super::script::{format_command, write};
 use crate::message::Message;
-use crate::note::Note;
 
 /// Maximum number of entries that a description lists; the rest are counted.
 const ENTRIES_NAMED_MAX: usize = 6;
-
-/// Renders a note as a sentence with the node as its subject.
-pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
-    narrate(note, None, roster).sentence(me, roster)
-}
 
 /// A short label for a message's arrow.
 pub fn label(message: &Message) -> String {
@@ -91,8 +84,10 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::node::NodeId;
+    use crate::note::Note;
     use crate::message::AppendEntriesResponse;
-    use crate::view::{Exhibit, Pace};
+    use crate::view::{Describe, Pace};
     use crate::{Params, Raft, Rules};
     use consensus_lab_testing::bench::{roster, rules_without};
 
@@ -144,7 +139,7 @@ mod tests {
         let params = Params { no_leader_ms: 1_000, election_ms: 500, spread_ms: 100, ..Params::default() };
         let count = |rules: &Rules, answer_ms, heartbeat_ms| {
             let params = Params { heartbeat_ms, ..params.clone() };
-            Raft::hindrances(rules, &params, Pace { answer_ms, nodes: 3 }).len()
+            (Raft::DESCRIPTION.warnings)(rules, &params, &Pace { answer_ms, nodes: 3 }.into()).len()
         };
         let rules = Rules::default();
         // Nine timeouts in ten are over by 590 ms, and all by 600 ms.

@@ -16,122 +16,68 @@ use std::sync::Arc;
 use strum::VariantNames;
 
 use crate::clients::response::is_mismatch;
-use crate::node::{self, NodeId, Roster};
+use crate::node::Roster;
 use crate::view::{
-    self, Appearance, Column, Domain, Drawing, Evidence, Exhibit, FactForm, MessageStyle, NodeView, Obstacle, Pace,
-    Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips, RuntimeTraits, SearchStart,
-    Warning, Workload,
+    Describe, Description, Domain, Evidence, KeyValueModel, MessageFormat,
+    MessageStyle, Narration, Narrator, NodeView, Obstacle, Proof, RealTime, Receipt,
+    RequestForm, RequestFormat, RequestInfo, RoleInfo, RuntimeTraits, TimerFormat,
 };
-use crate::{Message, Note, Params, Raft, Request, RequestVote, RequestVoteResponse, Rules, State, Timer, properties};
+use crate::{Message, Note, Params, Raft, Request, RequestVote, RequestVoteResponse, State, Timer, properties};
 
-impl Exhibit for Raft {
-    const KEY: &'static str = "raft";
-    const TITLE: &'static str = "Raft";
-    const SUMMARY: &'static str =
-        "A majority elects a leader, and every node applies the log entries that a majority has stored.";
-    const WELCOME: &'static str = include_str!("welcome.txt");
-    const PROOF: Proof = Proof { ask: "write k{n}=1 to {node}", shows: "store everyone has k{n}=1", nodes_min: 3 };
-    const TOLERANCE: Option<view::Tolerance> = Some(workload::TOLERANCE);
+impl Describe for Raft {
+    const DESCRIPTION: Description<Self> = Description {
+        title: "Raft",
+        summary: "A majority elects a leader, and every node applies the log entries that a majority has stored.",
+        welcome: include_str!("welcome.txt"),
+        proof: Proof { ask: "write k{n}=1 to {node}", shows: "store everyone has k{n}=1", nodes_min: 3 },
+        tolerance: Some(workload::TOLERANCE),
+        convergence_timeout_ms: |params| params.convergence_timeout_ms(),
+        health: |cluster, in_flight| Some(health::assess(cluster, in_flight)),
+        warnings: warnings::warnings,
+        roles: &[
+            RoleInfo::unique("leader"),
+            RoleInfo::shared("follower"),
+            RoleInfo::shared("candidate"),
+            RoleInfo::shared("pre-candidate"),
+        ],
+        columns: table::COLUMNS,
+        detail_columns: table::DETAILS,
+        appearance: appearance::appearance,
+        drawing: appearance::drawing,
+        column_domain,
+        relations: table::RELATIONS,
+        workload: workload::WORKLOAD,
+        search_starts: table::OPENINGS,
+        facts: table::FACTS,
+        messages: &Messages,
+        timers: &Timers,
+        notes: &Notes,
+        requests: &Requests,
+        key_value_model: &KeyValues,
+        real_time: &Runtime,
+        ..Description::new("raft")
+    };
+}
 
-    fn patience_ms(params: &Params) -> u64 {
-        params.convergence_timeout_ms()
+fn column_domain(id: &str) -> Domain {
+    match id {
+        "role" => Domain::Words(&["follower", "pre-candidate", "candidate", "leader"]),
+        "term" | "commit" | "length" | "applied" | "snapshot" => Domain::Number,
+        "leader" | "voted_for" | "votes" | "members" => Domain::Nodes,
+        "next" | "match" | "carried" => Domain::PerNode(&[]),
+        "store" => Domain::Pairs,
+        _ => Domain::Any,
     }
+}
 
-    fn health(cluster: &node::ClusterView<'_, Self>, in_flight: view::InFlight<'_>) -> Option<view::Assessment> {
-        Some(health::assess(cluster, in_flight))
-    }
+struct Messages;
 
-    fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
-        Self::warnings(rules, params, &pace.into()).into_iter().map(String::from).collect()
-    }
-
-    fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warning> {
-        warnings::warnings(rules, params, trips)
-    }
-
-    fn roles() -> &'static [RoleInfo] {
-        const {
-            &[
-                RoleInfo::unique("leader"),
-                RoleInfo::shared("follower"),
-                RoleInfo::shared("candidate"),
-                RoleInfo::shared("pre-candidate"),
-            ]
-        }
-    }
-
-    fn columns() -> &'static [Column<Self>] {
-        table::COLUMNS
-    }
-
-    fn detail_columns() -> &'static [&'static str] {
-        table::DETAILS
-    }
-
-    fn appearance() -> Appearance {
-        appearance::appearance()
-    }
-
-    fn message_style(message: &Message) -> MessageStyle {
+impl MessageFormat<Raft> for Messages {
+    fn message_style(&self, message: &Message) -> MessageStyle {
         appearance::message_style(message)
     }
 
-    fn drawing(node: &NodeView<'_, Self>, column: &str) -> Option<Drawing> {
-        appearance::drawing(node, column)
-    }
-
-    fn is_timeout(timer: &Timer) -> bool {
-        matches!(timer, Timer::ElectionTimeout | Timer::Candidacy)
-    }
-
-    fn column_domain(id: &str) -> Domain {
-        match id {
-            "role" => Domain::Words(&["follower", "pre-candidate", "candidate", "leader"]),
-            "term" | "commit" | "length" | "applied" | "snapshot" => Domain::Number,
-            "leader" | "voted_for" | "votes" | "members" => Domain::Nodes,
-            "next" | "match" | "carried" => Domain::PerNode(&[]),
-            "store" => Domain::Pairs,
-            _ => Domain::Any,
-        }
-    }
-
-    fn relations() -> &'static [Relation<Self>] {
-        table::RELATIONS
-    }
-
-    fn workload() -> Workload {
-        workload::WORKLOAD
-    }
-
-    fn requests() -> &'static [RequestForm] {
-        table::REQUESTS
-    }
-
-    fn openings() -> &'static [SearchStart] {
-        table::OPENINGS
-    }
-
-    fn facts() -> &'static [FactForm] {
-        table::FACTS
-    }
-
-    fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
-        explain::explain(note, me, roster)
-    }
-
-    fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Option<Phrase> {
-        Some(narration::narrate(note, state, roster).about(note_columns::of(note)))
-    }
-
-    fn note_kind(note: &Note) -> &'static str {
-        note.into()
-    }
-
-    fn note_kinds() -> &'static [&'static str] {
-        Note::VARIANTS
-    }
-
-    fn kind(message: &Message) -> &'static str {
+    fn kind(&self, message: &Message) -> &'static str {
         match message {
             // A node asks whether it would be elected, without starting a new term.
             Message::RequestVote(RequestVote { is_pre_vote: true, .. }) => "PreVote",
@@ -149,11 +95,11 @@ impl Exhibit for Raft {
         }
     }
 
-    fn label(message: &Message) -> String {
+    fn label(&self, message: &Message) -> String {
         explain::label(message)
     }
 
-    fn kinds() -> &'static [&'static str] {
+    fn kinds(&self) -> &'static [&'static str] {
         &[
             "PreVote",
             "PreVoteResponse",
@@ -169,11 +115,19 @@ impl Exhibit for Raft {
         ]
     }
 
-    fn describe(message: &Message, roster: &Roster) -> String {
+    fn describe(&self, message: &Message, roster: &Roster) -> String {
         explain::describe(message, roster)
     }
+}
 
-    fn timer_word(timer: &Timer, _: &Roster) -> String {
+struct Timers;
+
+impl TimerFormat<Raft> for Timers {
+    fn is_timeout(&self, timer: &Timer) -> bool {
+        matches!(timer, Timer::ElectionTimeout | Timer::Candidacy)
+    }
+
+    fn timer_word(&self, timer: &Timer, _: &Roster) -> String {
         match timer {
             Timer::Replicate => "replicate".to_owned(),
             Timer::ElectionTimeout => "no_leader".to_owned(),
@@ -188,7 +142,7 @@ impl Exhibit for Raft {
         }
     }
 
-    fn timer_title(timer: &Timer, _: &Roster) -> String {
+    fn timer_title(&self, timer: &Timer, _: &Roster) -> String {
         match timer {
             Timer::Replicate => "next heartbeat".to_owned(),
             Timer::ElectionTimeout | Timer::Candidacy => "election timeout".to_owned(),
@@ -201,12 +155,56 @@ impl Exhibit for Raft {
             Timer::Saved(index) => format!("disk write of entry {index}"),
         }
     }
+}
 
-    fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
+struct Notes;
+
+impl Narrator<Raft> for Notes {
+    fn narrate(&self, note: &Note, state: Option<&State>, roster: &Roster) -> Narration {
+        narration::narrate(note, state, roster).about(note_columns::of(note)).into()
+    }
+
+    fn note_kind(&self, note: &Note) -> &'static str {
+        note.into()
+    }
+
+    fn note_kinds(&self) -> &'static [&'static str] {
+        Note::VARIANTS
+    }
+}
+
+struct Requests;
+
+impl RequestFormat<Raft> for Requests {
+    fn requests(&self) -> &'static [RequestForm] {
+        table::REQUESTS
+    }
+
+    fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Request, String> {
         script::read(words, roster)
     }
 
-    fn client_of(request: &Request) -> Option<&str> {
+    fn request_in_words(&self, request: &Request, roster: &Roster) -> Option<String> {
+        Some(narration::request_in_words(request, roster))
+    }
+
+    fn request_info(&self, request: &Request, node: Option<&NodeView<'_, Raft>>) -> Option<RequestInfo> {
+        evidence::request_info(request, node.map(|node| node.state))
+    }
+
+    fn evidence(&self, receipt: &Receipt, node: &NodeView<'_, Raft>, _: &[&Note]) -> Evidence {
+        evidence::evidence(receipt, node)
+    }
+
+    fn write_request(&self, request: &Request, roster: &Roster) -> String {
+        script::write(request, roster)
+    }
+}
+
+struct KeyValues;
+
+impl KeyValueModel<Raft> for KeyValues {
+    fn client_of<'a>(&self, request: &'a Request) -> Option<&'a str> {
         match request {
             Request::Write { session, .. } | Request::Read { session, .. } | Request::CompareAndSet { session, .. } => {
                 Some(&session.as_ref()?.client)
@@ -215,7 +213,31 @@ impl Exhibit for Raft {
         }
     }
 
-    fn runtime_traits(_: &Params) -> RuntimeTraits {
+    fn is_read(&self, request: &Request) -> bool {
+        matches!(request, Request::Read { .. })
+    }
+
+    fn is_failed_comparison(&self, request: &Request, why: &str) -> bool {
+        is_mismatch(request, why)
+    }
+
+    fn takes_effect_once(&self, request: &Request) -> bool {
+        matches!(request, Request::Write { session: Some(_), .. } | Request::CompareAndSet { session: Some(_), .. })
+    }
+
+    fn key_of(&self, request: &Request) -> Option<Arc<str>> {
+        properties::key_of(request)
+    }
+
+    fn held_after(&self, request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>> {
+        properties::held_after(request, held, answer)
+    }
+}
+
+struct Runtime;
+
+impl RealTime<Raft> for Runtime {
+    fn runtime_traits(&self, _: &Params) -> RuntimeTraits {
         RuntimeTraits {
             reads: &["read"],
             forward_timer: Some("answer:"),
@@ -224,47 +246,11 @@ impl Exhibit for Raft {
         }
     }
 
-    fn obstacle(state: &State) -> Option<Obstacle> {
+    fn obstacle(&self, state: &State) -> Option<Obstacle> {
         state.leader.is_none().then_some(Obstacle::Leaderless)
     }
 
-    fn keeps_request_ids(_: &State) -> bool {
+    fn keeps_request_ids(&self, _: &State) -> bool {
         true
-    }
-
-    fn is_read(request: &Request) -> bool {
-        matches!(request, Request::Read { .. })
-    }
-
-    fn is_failed_comparison(request: &Request, why: &str) -> bool {
-        is_mismatch(request, why)
-    }
-
-    fn takes_effect_once(request: &Request) -> bool {
-        matches!(request, Request::Write { session: Some(_), .. } | Request::CompareAndSet { session: Some(_), .. })
-    }
-
-    fn key_of(request: &Request) -> Option<Arc<str>> {
-        properties::key_of(request)
-    }
-
-    fn held_after(request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>> {
-        properties::held_after(request, held, answer)
-    }
-
-    fn request_in_words(request: &Request, roster: &Roster) -> Option<String> {
-        Some(narration::request_in_words(request, roster))
-    }
-
-    fn request_info(request: &Request, node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
-        evidence::request_info(request, node.map(|node| node.state))
-    }
-
-    fn evidence(receipt: &Receipt, node: &NodeView<'_, Self>, _: &[&Note]) -> Evidence {
-        evidence::evidence(receipt, node)
-    }
-
-    fn write_request(request: &Request, roster: &Roster) -> String {
-        script::write(request, roster)
     }
 }

@@ -480,20 +480,20 @@ mod tests {
     use super::*;
     use crate::params::Params;
     use crate::tests::fixture::Bench;
-    use crate::view::Exhibit;
+    use crate::view::Describe;
 
     #[test]
     fn every_detail_is_a_column() {
-        let details = Raft::detail_columns();
+        let details = Raft::DESCRIPTION.detail_columns;
         assert!(details.contains(&"commit"), "the log shows it");
         for detail in details {
-            assert!(Raft::columns().iter().any(|column| column.id == *detail), "{detail}");
+            assert!(Raft::DESCRIPTION.columns.iter().any(|column| column.id == *detail), "{detail}");
         }
     }
 
     #[test]
     fn the_convergence_timeout_covers_one_timeout_three_elections_and_two_heartbeats() {
-        assert_eq!(Raft::patience_ms(&Params::default()), 9_000 + 3 * 5_500 + 2 * 3_000);
+        assert_eq!((Raft::DESCRIPTION.convergence_timeout_ms)(&Params::default()), 9_000 + 3 * 5_500 + 2 * 3_000);
     }
 
     /// The display context of the first node.
@@ -525,7 +525,7 @@ mod tests {
         let bench = Bench::leader(3, 3, &[]);
         let marks = |other| {
             let mark = |relation: &Relation<Raft>| (relation.pair)(&showing(&bench), NodeId(other)).mark;
-            Raft::relations().iter().map(mark).collect::<Vec<_>>()
+            Raft::DESCRIPTION.relations.iter().map(mark).collect::<Vec<_>>()
         };
         assert_eq!(marks(0), ["♛", "✓1", "L"]);
         assert_eq!(marks(1), ["1", "", ""]);

@@ -8,7 +8,6 @@ use crate::storage::store::{CLIENTS_MAX, KEYS_MAX};
 use proptest::prelude::*;
 
 use crate::node::{Answer, Disk, Effect, rules_of_bits, start, step};
-use crate::presentation::explain;
 use crate::tests::fixture::Bench;
 use crate::*;
 
@@ -181,7 +180,7 @@ fn handle(bench: &mut Bench, event: &Event<Raft>) {
             bench.disk.apply(write.clone());
         }
         if let Effect::Note(note) = effect {
-            assert!(!explain::explain(note, bench.ctx.me, &bench.ctx.roster).is_empty());
+            assert!(!crate::presentation::narration::narrate(note, None, &bench.ctx.roster).sentence(bench.ctx.me, &bench.ctx.roster).is_empty());
         }
     }
     bench.state = state;

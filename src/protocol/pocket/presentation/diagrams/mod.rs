@@ -9,7 +9,7 @@ use crate::net::note::{BroadcastNote, NetNote};
 use crate::node::NodeId;
 use crate::socket::SocketState;
 use crate::socket::note::SocketNote;
-use crate::view::{Diagram, DiagramBody, DiagramPhase, Exhibit, RunView, Transit, TreeNode};
+use crate::view::{Describe, Diagram, DiagramBody, DiagramPhase, RunView, Transit, TreeNode};
 use crate::wire::Wire;
 use crate::wire::decoded::{Decoded, decode};
 use crate::wire::domain_message::{DomainMessage, Payload};
@@ -35,7 +35,7 @@ const STATES: [SocketState; 9] = {
     [Opening, Connecting, Authenticating, Authenticated, Connected, Open, Errored, Closing, Closed]
 };
 
-pub fn diagrams<P: Exhibit>(run: &Run<'_, P>) -> Vec<Diagram> {
+pub fn diagrams<P: Describe>(run: &Run<'_, P>) -> Vec<Diagram> {
     let rejection = rejection(run);
     let stream = rejection.map(|(piece, _)| piece).or_else(|| chunk::current_stream(&run.messages));
     let last_change = run.notes.iter().rev().find_map(|(_, node, note)| Some((*node, state_change(note)?.0)));
@@ -54,7 +54,7 @@ pub fn diagrams<P: Exhibit>(run: &Run<'_, P>) -> Vec<Diagram> {
 }
 
 /// The latest delivery and the error, if it has made its receiver reject a chunk.
-fn rejection<'a, P: Exhibit>(run: &'a Run<'_, P>) -> Option<(&'a Transit<&'a Wire>, SocketError)> {
+fn rejection<'a, P: Describe>(run: &'a Run<'_, P>) -> Option<(&'a Transit<&'a Wire>, SocketError)> {
     let mut delivered = run.messages.iter().rev().filter(|transit| transit.is_delivered);
     let last = delivered.next()?;
     // Notes have a time but no step, so what follows a rejection may be about another delivery of that instant.
@@ -73,7 +73,7 @@ fn rejection<'a, P: Exhibit>(run: &'a Run<'_, P>) -> Option<(&'a Transit<&'a Wir
 }
 
 /// The peer and the new state, if the note says that a socket changed its state.
-fn state_change<P: Exhibit>(note: &Note<P>) -> Option<(NodeId, SocketState)> {
+fn state_change<P: Describe>(note: &Note<P>) -> Option<(NodeId, SocketState)> {
     match note {
         Note::Net(NetNote::Socket { peer, note: SocketNote::Becomes { to, .. }, .. }) => Some((*peer, *to)),
         _ => None,
@@ -81,12 +81,12 @@ fn state_change<P: Exhibit>(note: &Note<P>) -> Option<(NodeId, SocketState)> {
 }
 
 /// The state of a node's newest socket with a peer, or `"down"` if the node does not run.
-fn state_word<P: Exhibit>(run: &Run<'_, P>, me: NodeId, peer: NodeId) -> &'static str {
+fn state_word<P: Describe>(run: &Run<'_, P>, me: NodeId, peer: NodeId) -> &'static str {
     let Some(node) = run.nodes.iter().find(|node| node.me == me) else { return "down" };
     node.state.net.sockets_with(peer).last().map_or(SocketState::Closed, |pooled| pooled.socket.state()).word()
 }
 
-fn life_cycle<P: Exhibit>(run: &Run<'_, P>, one: NodeId, other: NodeId) -> Diagram {
+fn life_cycle<P: Describe>(run: &Run<'_, P>, one: NodeId, other: NodeId) -> Diagram {
     let ends = [(one.min(other), one.max(other)), (one.max(other), one.min(other))];
     let entered = ends.map(|(me, peer)| {
         let mut times = [None; STATES.len()];
@@ -117,7 +117,7 @@ fn life_cycle<P: Exhibit>(run: &Run<'_, P>, one: NodeId, other: NodeId) -> Diagr
 }
 
 /// The tree of the latest broadcast. A node's parent is the sender of its first copy.
-fn tree<P: Exhibit>(run: &Run<'_, P>) -> Option<Diagram> {
+fn tree<P: Describe>(run: &Run<'_, P>) -> Option<Diagram> {
     let notes = run.notes.iter().filter_map(|(_, node, note)| match note {
         Note::Net(NetNote::Broadcast(note)) => Some((*node, note)),
         _ => None,

@@ -9,7 +9,7 @@ use crate::broadcast::Broadcast;
 use crate::collections::sort_by_key;
 use crate::net::{NetStatus, ReceivedPacket};
 use crate::socket::{Counters, Kind, ReadRoutine, Socket, WriteRoutine};
-use crate::view::{Column, Content, Domain, Exhibit};
+use crate::view::{Column, Content, Describe, Domain};
 
 /// The detail columns when the sockets run alone.
 pub const DETAILS: &[&str] = &[
@@ -36,12 +36,12 @@ pub const DETAILS: &[&str] = &[
 const TEXTS_SHOWN: usize = 3;
 
 /// The detail columns underneath another protocol: all except `sockets`.
-pub fn all_but_sockets<P: Exhibit>() -> Vec<&'static str> {
+pub fn all_but_sockets<P: Describe>() -> Vec<&'static str> {
     own::<P>().iter().map(|column| column.id).filter(|id| *id != "sockets").collect()
 }
 
 /// The columns, in display order.
-pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
+pub fn own<P: Describe>() -> Vec<Column<Socketed<P>>> {
     let mut columns = vec![
         column("sockets", "Sockets", "The node's sockets, with the peer and state of each.", &sockets),
         column(
@@ -157,13 +157,13 @@ pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
             bad_unless_zero(node.state.net.lost().into())
         }),
     ];
-    if P::KEY == NullSink::KEY {
+    if P::DESCRIPTION.key == NullSink::DESCRIPTION.key {
         columns.push(column("texts", "Texts", "The texts of the broadcasts that it knows; …2 omits two.", &texts));
     }
     columns
 }
 
-fn texts<P: Exhibit>(node: &Node<'_, P>) -> Content {
+fn texts<P: Describe>(node: &Node<'_, P>) -> Content {
     let values: Vec<String> = node.state.net.broadcasts().iter().map(|record| record.text.clone()).collect();
     let omitted = values.len().saturating_sub(TEXTS_SHOWN);
     let latest = values[omitted..].join(" ");
@@ -210,7 +210,7 @@ pub fn domain(id: &str) -> Domain {
     }
 }
 
-fn column<P: Exhibit>(
+fn column<P: Describe>(
     id: &'static str,
     title: &'static str,
     help: &'static str,
@@ -220,7 +220,7 @@ fn column<P: Exhibit>(
 }
 
 /// A `peer:value` entry for each socket, sorted by peer name.
-fn by_peer<'a, P: Exhibit>(
+fn by_peer<'a, P: Describe>(
     node: &Node<'_, P>,
     sockets: impl Iterator<Item = &'a Socket>,
     word: impl Fn(&Socket) -> String,
@@ -230,23 +230,23 @@ fn by_peer<'a, P: Exhibit>(
     words(sockets.iter().map(|socket| format!("{}:{}", node.name(socket.peer()), word(socket))).collect())
 }
 
-fn sockets<P: Exhibit>(node: &Node<'_, P>) -> Content {
+fn sockets<P: Describe>(node: &Node<'_, P>) -> Content {
     let sockets = node.state.net.sockets().map(|pooled| &pooled.socket);
     by_peer(node, sockets, |socket| socket.state().word().to_owned())
 }
 
 /// The sockets that are open, by peer.
-fn each<P: Exhibit>(node: &Node<'_, P>, word: impl Fn(&Socket) -> String) -> Content {
+fn each<P: Describe>(node: &Node<'_, P>, word: impl Fn(&Socket) -> String) -> Content {
     let open = node.state.net.sockets().filter(|pooled| pooled.is_open());
     by_peer(node, open.map(|pooled| &pooled.socket), word)
 }
 
 /// A counter for each current or recently closed socket, by peer.
-fn counted<P: Exhibit>(node: &Node<'_, P>, count: impl Fn(Counters) -> u64) -> Content {
+fn counted<P: Describe>(node: &Node<'_, P>, count: impl Fn(Counters) -> u64) -> Content {
     by_peer(node, node.state.net.all_sockets(), |socket| count(socket.counters()).to_string())
 }
 
-fn ignored<P: Exhibit>(node: &Node<'_, P>) -> Content {
+fn ignored<P: Describe>(node: &Node<'_, P>) -> Content {
     let sum = |count: fn(Counters) -> u64| node.state.net.all_sockets().map(|socket| count(socket.counters())).sum();
     let counts: [(&str, u64); 3] = [
         ("empty", sum(|counters| counters.empty)),
@@ -257,12 +257,12 @@ fn ignored<P: Exhibit>(node: &Node<'_, P>) -> Content {
     words(some.map(|(word, count)| format!("{word}:{count}")).collect())
 }
 
-fn of_broadcasts<P: Exhibit>(node: &Node<'_, P>, count: fn(&Broadcast) -> u32) -> Content {
+fn of_broadcasts<P: Describe>(node: &Node<'_, P>, count: fn(&Broadcast) -> u32) -> Content {
     Content::number(node.state.net.broadcasts().iter().map(|record| u64::from(count(record))).sum())
 }
 
 /// The number of routines: one listener, plus a reader and a writer per open socket.
-fn routines<P: Exhibit>(node: &Node<'_, P>) -> Content {
+fn routines<P: Describe>(node: &Node<'_, P>) -> Content {
     let net = &node.state.net;
     let runs = |socket: &Socket| {
         let (reads, writes) =
@@ -273,7 +273,7 @@ fn routines<P: Exhibit>(node: &Node<'_, P>) -> Content {
     Content::number((usize::from(net.status() == NetStatus::Listening) + of_sockets) as u64)
 }
 
-fn status<P: Exhibit>(node: &Node<'_, P>) -> Content {
+fn status<P: Describe>(node: &Node<'_, P>) -> Content {
     match node.state.net.status() {
         NetStatus::Listening => Content::word("listening"),
         NetStatus::Stopped => Content::word("stopped"),
@@ -284,12 +284,12 @@ fn status<P: Exhibit>(node: &Node<'_, P>) -> Content {
     }
 }
 
-fn open<P: Exhibit>(node: &Node<'_, P>, kind: Kind) -> Content {
+fn open<P: Describe>(node: &Node<'_, P>, kind: Kind) -> Content {
     let open = node.state.net.sockets().filter(|pooled| pooled.is_open() && pooled.socket.kind() == kind);
     Content::number(open.count() as u64)
 }
 
-fn errors<P: Exhibit>(node: &Node<'_, P>) -> Content {
+fn errors<P: Describe>(node: &Node<'_, P>) -> Content {
     let failed = node.state.net.all_sockets().filter_map(|socket| Some((socket.peer(), socket.first_error()?)));
     let list = words(failed.map(|(peer, error)| format!("{}:{}", node.name(peer), error_name(error))).collect());
     list.bad_if_any()

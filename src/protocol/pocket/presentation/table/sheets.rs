@@ -6,10 +6,10 @@ use crate::adapter::socketed::Socketed;
 use crate::answers::broadcast;
 use crate::net::{NetStatus, Owner, SINK_MAX};
 use crate::socket::{Kind, ReadRoutine, Socket, WriteRoutine};
-use crate::view::{Content, Exhibit, Sheet, SheetColumn, SheetRow, SheetRows};
+use crate::view::{Content, Describe, Sheet, SheetColumn, SheetRow, SheetRows};
 
 /// The sheets, in display order.
-pub fn own<P: Exhibit>() -> Vec<Sheet<Socketed<P>>> {
+pub fn own<P: Describe>() -> Vec<Sheet<Socketed<P>>> {
     vec![
         Sheet {
             id: "sockets",
@@ -93,7 +93,7 @@ fn bytes_and_packets(bytes: u64, packets: u64) -> Content {
     Content::text(format!("{bytes} B, {packets}"), vec![bytes.to_string(), packets.to_string()])
 }
 
-fn sockets<P: Exhibit>(node: &Node<'_, P>, rows: &mut SheetRows) {
+fn sockets<P: Describe>(node: &Node<'_, P>, rows: &mut SheetRows) {
     let net = &node.state.net;
     let pooled = net.sockets().map(|pooled| (&pooled.socket, Some(pooled.owner), pooled.retires));
     let closed = net.closed().map(|socket| (socket, None, false));
@@ -131,7 +131,7 @@ fn socket_cells(peer: &str, socket: &Socket, owner: Option<Owner>, retires: bool
     ]
 }
 
-fn routines<P: Exhibit>(node: &Node<'_, P>, rows: &mut SheetRows) {
+fn routines<P: Describe>(node: &Node<'_, P>, rows: &mut SheetRows) {
     let net = &node.state.net;
     let row = |key: String, what: String, (state, why, tone): (&str, String, &'static str)| SheetRow {
         key,
@@ -174,7 +174,7 @@ fn write(socket: &Socket) -> (&'static str, String, &'static str) {
     (state, write_words(routine, socket.waiting_writers()), tone)
 }
 
-fn pool<P: Exhibit>(node: &Node<'_, P>, rows: &mut SheetRows) {
+fn pool<P: Describe>(node: &Node<'_, P>, rows: &mut SheetRows) {
     let (net, limits) = (&node.state.net, &node.params.net.limits);
     let of_kind = |kind: Kind| net.sockets().filter(|pooled| pooled.socket.kind() == kind).count() as u64;
     let counts = [
@@ -195,7 +195,7 @@ fn pool<P: Exhibit>(node: &Node<'_, P>, rows: &mut SheetRows) {
     }
 }
 
-fn coverage<P: Exhibit>(node: &Node<'_, P>, rows: &mut SheetRows) {
+fn coverage<P: Describe>(node: &Node<'_, P>, rows: &mut SheetRows) {
     for record in node.state.net.broadcasts().iter().rev() {
         let name = broadcast(record.id, node.roster);
         let level = if record.id.source == node.me { "began it".to_owned() } else { record.level.to_string() };
