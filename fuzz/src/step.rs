@@ -3,11 +3,14 @@
 
 use std::sync::Arc;
 
-use consensus_lab::node::{
-    Context, Disk, Effect, Event, NodeId, Observation, Protocol, Roster, rules_of_bits, start, step,
-};
-use consensus_lab::protocol::{Visitor, cards, visit};
-use consensus_lab::view::{Describe, NodeView, SheetRows, lists};
+use consensus_lab::node::{Context, Disk, Effect, Event, NodeId, Observation, Protocol, Roster, start, step};
+use consensus_lab_api::node::{rules_of_bits};
+use consensus_lab::protocol::itchain::ItChain;
+use consensus_lab::protocol::pocket::{Pocket, Socketed};
+use consensus_lab::protocol::raft::Raft;
+use consensus_lab::protocol::watercraft::WaterCraft;
+use consensus_lab::view::{Describe, NodeView, SheetRows};
+use consensus_lab_api::view::{lists};
 use serde::Deserialize;
 
 use super::anything::Decisions;
@@ -28,16 +31,12 @@ enum Input<P: Protocol> {
 
 /// Decodes the bytes as postcard, the encoding used for workers, and feeds them to each protocol.
 pub fn bytes(bytes: &[u8]) {
-    for card in cards() {
-        visit(card.module.key, Play(Source::Wire(bytes)));
-    }
+    play_all(|| Source::Wire(bytes));
 }
 
 /// Generates inputs with [`Decisions`], so that every byte sequence yields valid events.
 pub fn events(bytes: &[u8]) {
-    for card in cards() {
-        visit(card.module.key, Play(Source::Decisions(Decisions::new(bytes))));
-    }
+    play_all(|| Source::Decisions(Decisions::new(bytes)));
 }
 
 enum Source<'b> {
@@ -60,10 +59,19 @@ impl Source<'_> {
 
 struct Play<'b>(Source<'b>);
 
-impl Visitor for Play<'_> {
-    type Out = ();
+/// Plays each built-in module, with a source of its own.
+fn play_all<'b>(source: impl Fn() -> Source<'b>) {
+    Play(source()).play::<WaterCraft>();
+    Play(source()).play::<Raft>();
+    Play(source()).play::<ItChain>();
+    Play(source()).play::<Pocket>();
+    Play(source()).play::<Socketed<WaterCraft>>();
+    Play(source()).play::<Socketed<Raft>>();
+    Play(source()).play::<Socketed<ItChain>>();
+}
 
-    fn visit<P: Describe>(mut self) {
+impl Play<'_> {
+    fn play<P: Describe>(mut self) {
         let mut roster = Roster::default();
         let nodes: Vec<NodeId> = ["a", "b", "c", "d"].iter().filter_map(|name| roster.add(name).ok()).collect();
         assert_eq!(nodes.len(), usize::from(NODES));

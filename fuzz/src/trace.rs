@@ -1,6 +1,7 @@
 //! Fuzzes the trace reader. A file must either be rejected, or open and render in every view.
 
-use consensus_lab::lab::{Job, open};
+use consensus_lab_engine::lab::{Job};
+use consensus_lab::lab::{open};
 
 /// Fragments of traces. Each input byte selects one, so that short inputs get past the first syntax error.
 const PIECES: [&str; 32] = [
@@ -47,7 +48,7 @@ pub fn bytes(bytes: &[u8]) {
 }
 
 fn check(text: &str) {
-    if !consensus_lab::trace::FileKind::of(text).opens_as_trace() {
+    if !consensus_lab_trace::FileKind::of(text).opens_as_trace() {
         return;
     }
     let Ok(mut lab) = open(text, None, true) else { return };

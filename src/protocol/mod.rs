@@ -2,29 +2,43 @@
 
 use std::sync::LazyLock;
 
-pub use consensus_lab_api::module::{Module, ProtocolSummary, Transport};
-#[cfg(any(feature = "itchain", feature = "itchain-sockets"))]
-pub use consensus_lab_itchain as itchain;
-#[cfg(any(feature = "raft", feature = "raft-sockets"))]
-pub use consensus_lab_raft as raft;
-#[cfg(feature = "sockets")]
-pub use consensus_lab_sockets as pocket;
-#[cfg(any(feature = "watercraft", feature = "watercraft-sockets"))]
-pub use consensus_lab_watercraft as watercraft;
+pub use consensus_lab_api::module::{Module, Transport};
+use consensus_lab_api::registry::Registration;
 
-use crate::view::Describe;
-use crate::{Registration, Registry};
+use crate::Registry;
+
+/// Raft: leader election, log replication, changes of membership, snapshots and reads.
+#[cfg(any(feature = "raft", feature = "raft-sockets"))]
+pub mod raft {
+    pub use consensus_lab_raft::{Raft, Message, AppendEntries, AppendEntriesResponse, InstallSnapshot, InstallSnapshotResponse, RequestVote, RequestVoteResponse, Request, Change, Command, ClientSession, Entry, Applied, Persistent, Write, State, Role, Timer, Rules, Switches, Params, Membership, Index, Term, Note};
+}
+
+/// WaterCraft: peers form a group, whose host follows from a fixed order.
+#[cfg(any(feature = "watercraft", feature = "watercraft-sockets"))]
+pub mod watercraft {
+    pub use consensus_lab_watercraft::{WaterCraft, Message, Request, Durable, Write, State, Role, Timer, Rules, Switches, Params, HostPolicy, Note};
+}
+
+/// it-chain: peers agree on a leader, and turn transactions into blocks.
+#[cfg(any(feature = "itchain", feature = "itchain-sockets"))]
+pub mod itchain {
+    pub use consensus_lab_itchain::{ItChain, Message, Request, Call, Block, Transaction, Durable, Write, State, Timer, Rules, Switches, Params, Engine, Note};
+}
+
+/// Pocket-style sockets: a transport layer, by itself or beneath another protocol.
+#[cfg(feature = "sockets")]
+pub mod pocket {
+    pub use consensus_lab_sockets::{Pocket, Socketed, Order, Request, Params, ParamsOf, Rules, RulesOf, Switches};
+}
 
 /// Code that needs the type of a built-in protocol which is known only by its key. See [`visit`].
-pub trait Visitor {
+#[cfg(any(test, all(feature = "step", target_os = "unknown")))]
+pub(crate) trait Visitor {
     /// The result.
     type Out;
     /// Runs with the protocol that the key names.
-    fn visit<P: Describe>(self) -> Self::Out;
+    fn visit<P: crate::view::Describe>(self) -> Self::Out;
 }
-
-/// The keys of all built-in protocols, whether or not this build includes them.
-pub const KEYS: &[&str] = &["watercraft", "raft", "itchain", "pocket"];
 
 /// Each line is a module: its key, which is also its feature; its protocol and transport; its type; and, if the
 /// protocol's crate has compiled the type-erased adapter already, the function that returns it.
@@ -35,7 +49,8 @@ macro_rules! modules {
             &[$(Module { key: $key, protocol: $protocol, transport: Transport::$transport },)*];
 
         /// Calls a visitor with the type of a built-in module; `None` if this build does not include the module.
-        pub fn visit<V: Visitor>(module: &str, visitor: V) -> Option<V::Out> {
+        #[cfg(any(test, all(feature = "step", target_os = "unknown")))]
+        pub(crate) fn visit<V: Visitor>(module: &str, visitor: V) -> Option<V::Out> {
             match module {
                 $(#[cfg(feature = $key)] $key => Some(visitor.visit::<$type>()),)*
                 _ => {
@@ -67,10 +82,10 @@ macro_rules! modules {
 }
 
 modules! {
-    "watercraft": "watercraft" Direct watercraft::WaterCraft, watercraft::registration;
-    "raft": "raft" Direct raft::Raft, raft::registration;
-    "itchain": "itchain" Direct itchain::ItChain, itchain::registration;
-    "pocket": "pocket" Direct pocket::Pocket, pocket::registration;
+    "watercraft": "watercraft" Direct watercraft::WaterCraft, consensus_lab_watercraft::registration;
+    "raft": "raft" Direct raft::Raft, consensus_lab_raft::registration;
+    "itchain": "itchain" Direct itchain::ItChain, consensus_lab_itchain::registration;
+    "pocket": "pocket" Direct pocket::Pocket, consensus_lab_sockets::registration;
     "watercraft-sockets": "watercraft" Sockets pocket::Socketed<watercraft::WaterCraft>;
     "raft-sockets": "raft" Sockets pocket::Socketed<raft::Raft>;
     "itchain-sockets": "itchain" Sockets pocket::Socketed<itchain::ItChain>;
@@ -83,29 +98,25 @@ pub fn registry() -> &'static Registry {
     &BUILT_IN
 }
 
-/// The modules that this build includes; a page opens with the first.
-pub fn cards() -> Vec<ProtocolSummary> {
-    registry().cards()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{RULES_MAX, RuleSet};
+    use consensus_lab_api::module::ProtocolSummary;
+    use consensus_lab_api::node::{RULES_MAX, RuleSet};
     use crate::scenario::{measure, read};
 
     struct Key;
 
     impl Visitor for Key {
         type Out = &'static str;
-        fn visit<P: Describe>(self) -> Self::Out {
+        fn visit<P: crate::view::Describe>(self) -> Self::Out {
             P::DESCRIPTION.key
         }
     }
 
     #[test]
     fn every_module_is_found_by_its_key_and_has_its_protocol() {
-        assert_eq!(cards().iter().map(|card| *card.module).collect::<Vec<_>>(), MODULES);
+        assert_eq!(registry().cards().iter().map(|card| *card.module).collect::<Vec<_>>(), MODULES);
         for module in MODULES {
             assert_eq!(visit(module.key, Key), Some(module.protocol), "{}", module.key);
         }
@@ -118,7 +129,7 @@ mod tests {
         struct Rules;
         impl Visitor for Rules {
             type Out = (usize, usize);
-            fn visit<P: Describe>(self) -> Self::Out {
+            fn visit<P: crate::view::Describe>(self) -> Self::Out {
                 (P::Rules::own_len(), P::Rules::cards().len())
             }
         }
@@ -143,7 +154,7 @@ mod tests {
     fn the_features_are_the_modules_in_their_order() {
         let manifest = include_str!("../../Cargo.toml");
         let features = manifest.lines().find_map(|line| line.strip_prefix("protocols = "));
-        let keys: Vec<_> = MODULES.iter().map(|module| module.key).collect();
+        let keys: Vec<_> = std::iter::once("lab").chain(MODULES.iter().map(|module| module.key)).collect();
         assert_eq!(features, Some(&*format!("{keys:?}")), "the line `protocols` of [features] in Cargo.toml");
     }
 

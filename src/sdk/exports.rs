@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use crate::context::write_json;
-use crate::{Cell, Cluster, Context, Event, Fields, Json, MemoryState, Observation, Protocol, Settings, ValueState};
+use crate::{Cell, Cluster, Context, Event, Fields, Json, MemoryState, Observation, Plugin, Settings, ValueState};
 
 const INTERFACE_VERSION: u32 = 1;
 
@@ -66,7 +66,7 @@ pub fn call(store: &mut impl Store) -> *const u8 {
 
 /// Where nodes are between their steps.
 pub trait Store: Default {
-    type Node: Protocol;
+    type Node: Plugin;
     const KIND: &str;
 
     fn take(&mut self, slot: u32, state: Json) -> Box<Self::Node>;
@@ -173,7 +173,7 @@ impl AnyEvent<'_> {
         }
     }
 
-    fn observe<P: Protocol>(self, history: &mut P::History) {
+    fn observe<P: Plugin>(self, history: &mut P::History) {
         let observation = match self.r#type {
             "state" => Observation::State(self.state.parse()),
             "request" => Observation::Request(self.request),
@@ -185,7 +185,7 @@ impl AnyEvent<'_> {
     }
 }
 
-fn answer<P: Protocol, S: Store<Node = P>>(store: &mut S, request: Request, out: &mut Vec<u8>) {
+fn answer<P: Plugin, S: Store<Node = P>>(store: &mut S, request: Request, out: &mut Vec<u8>) {
     let Request { op, slot, ctx: settings, event, state, .. } = request;
     let history = || request.history.map_or_else(P::History::default, Json::parse);
     match op {

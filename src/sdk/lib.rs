@@ -1,6 +1,6 @@
 //! Write a wasm plug-in for the Consensus Lab in Rust.
 //!
-//! Implement [`Protocol`] and one of [`ValueState`] and [`MemoryState`] for your node, call [`export!`], and build a
+//! Implement [`Plugin`] and one of [`ValueState`] and [`MemoryState`] for your node, call [`export!`], and build a
 //! `cdylib` for `wasm32-unknown-unknown`. `consensus-lab new --rust` writes such a crate.
 //!
 //! A step must depend only on the node and its event: no globals, and no iteration over a `HashMap` with the standard
@@ -21,7 +21,7 @@ pub use cell::{Cell, Entry, Tone};
 pub use context::{Context, Fields, Json, Label, Settings, Status};
 
 /// A node of a protocol, and the properties of a cluster of them.
-pub trait Protocol: Sized + 'static {
+pub trait Plugin: Sized + 'static {
     /// The part of a node that properties see. Their answers are remembered, so less makes a search faster.
     type Watched: Serialize + DeserializeOwned;
     /// What [`observe`](Self::observe) remembers across steps and crashes; `()` for nothing.
@@ -57,14 +57,14 @@ pub trait Protocol: Sized + 'static {
 }
 
 /// A node that the lab keeps as JSON. Nodes with equal JSON are equal to the checker, so no field may be skipped.
-pub trait ValueState: Protocol + Serialize + DeserializeOwned {
+pub trait ValueState: Plugin + Serialize + DeserializeOwned {
     /// One cell for each column of the description.
     fn show(&self, settings: &Settings) -> Vec<Cell>;
 }
 
 /// A node that stays in the module's memory, and need not be `Clone` or serializable. The lab goes back to a state by
 /// replaying the node's inputs.
-pub trait MemoryState: Protocol {
+pub trait MemoryState: Plugin {
     /// What the lab keeps of each state, to show it later.
     type View: Serialize + DeserializeOwned;
 
@@ -121,7 +121,7 @@ pub enum Observation<Watched> {
 }
 
 /// What a property is checked against.
-pub struct Cluster<'a, P: Protocol> {
+pub struct Cluster<'a, P: Plugin> {
     /// The running nodes, by name.
     pub running: Vec<(String, P::Watched)>,
     /// The sets of nodes that reach each other. Only a liveness property gets them.
@@ -132,7 +132,7 @@ pub struct Cluster<'a, P: Protocol> {
     pub settings: Settings<'a>,
 }
 
-impl<P: Protocol> Cluster<'_, P> {
+impl<P: Plugin> Cluster<'_, P> {
     /// Each pair of running nodes, once.
     pub fn pairs(&self) -> impl Iterator<Item = [&(String, P::Watched); 2]> {
         let nodes = self.running.iter().enumerate();

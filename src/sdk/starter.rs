@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use consensus_lab_sdk::{
-    Cell, Cluster, Context, Event, Fields, Protocol, Settings, Status, Tone, Value, ValueState, Violation, export, json,
+    Cell, Cluster, Context, Event, Fields, Plugin, Settings, Status, Tone, Value, ValueState, Violation, export, json,
 };
 use serde::{Deserialize, Serialize};
 
@@ -42,7 +42,7 @@ impl Node {
     }
 }
 
-impl Protocol for Node {
+impl Plugin for Node {
     /// Whether the node leads.
     type Watched = bool;
     type History = ();

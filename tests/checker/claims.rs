@@ -1,6 +1,6 @@
 //! What a search finds with default options, and which assumptions its result reports.
 
-use consensus_lab::lab::checker::{Ending, Query, Report, Search, SearchStatus};
+use consensus_lab_engine::lab::checker::{Ending, Query, Report, SearchStatus};
 use consensus_lab::protocol::{self, Transport};
 use consensus_lab::scenario::{measure, read};
 
@@ -18,7 +18,7 @@ fn untimed(asked: Query, steps: &[(&str, u8)]) -> Query {
 }
 
 fn run_until(asked: &Query, is_enough: impl Fn(&SearchStatus) -> bool) -> (SearchStatus, Report) {
-    let mut search = Search::new(asked).expect("the query is valid");
+    let mut search = crate::built_in::search(asked).expect("the query is valid");
     while !search.advance() && !is_enough(&search.known()) {}
     (search.known(), search.report())
 }
@@ -54,7 +54,7 @@ fn availability_properties_are_searched_when_named_and_by_default() {
 #[ignore = "slow: searches"]
 fn a_property_that_nothing_would_check_is_refused() {
     let asked = Query { properties: strings(&["progress"]), events: Some(0), ..raft_without("replicate") };
-    assert!(Search::new(&asked).is_err_and(|error| error.message.starts_with("Only timed runs")));
+    assert!(crate::built_in::search(&asked).is_err_and(|error| error.message.starts_with("Only timed runs")));
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn a_retry_is_found_without_a_list_of_requests() {
 #[test]
 #[ignore = "slow: searches"]
 fn faults_alone_cause_no_availability_violation() {
-    for card in protocol::cards().iter().filter(|card| card.module.transport == Transport::Direct) {
+    for card in crate::built_in::cards().iter().filter(|card| card.module.transport == Transport::Direct) {
         let info = protocol::registry().info(card.module.key).expect("it is registered");
         if info.properties.iter().any(|property| property.id == "available") {
             let (protocol, properties) = (card.module.protocol.to_owned(), strings(&["available", "progress"]));

@@ -5,6 +5,8 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 #[allow(dead_code, reason = "tests/engine uses the rest")]
+#[path = "../support/built_in.rs"]
+mod built_in;
 #[path = "../support/shipped.rs"]
 mod shipped;
 #[path = "../support/tier.rs"]
@@ -19,13 +21,14 @@ mod reductions;
 mod slow;
 mod threads;
 
-use consensus_lab::check::{Budget, EventSearch, Question, Scope, SearchEnd};
-use consensus_lab::erased::Erased;
-use consensus_lab::info::PropertyKind;
-use consensus_lab::lab::checker::{SearchConfig, inject_faults};
-use consensus_lab::model::{Model, Presentation};
-use consensus_lab::scenario::{Fix, measure, play, read};
-use consensus_lab::timeline::Cursor;
+use consensus_lab_check::{Budget, EventSearch, Question, Scope, SearchEnd};
+use consensus_lab_api::erased::{Erased};
+use consensus_lab_api::info::{PropertyKind};
+use consensus_lab_engine::lab::checker::{SearchConfig, inject_faults};
+use consensus_lab_api::model::{Model, Presentation};
+use consensus_lab_engine::scenario::{Fix, play};
+use consensus_lab::scenario::{measure, read};
+use consensus_lab_sim::timeline::{Cursor};
 
 use mc_raft::McRaft;
 use slow::{Found, Slow};
@@ -183,7 +186,7 @@ fn both_searches_find_the_same_in_pocket() {
 
 mod raft {
     use super::*;
-    use consensus_lab::protocol::raft::Raft;
+    use consensus_lab::protocol::raft::{Raft};
 
     fn question(steps: &[(Budget, u8)]) -> Question<Raft> {
         Question { scope: scope(steps), properties: INVARIANTS.to_vec(), ..Question::default() }

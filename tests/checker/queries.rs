@@ -1,9 +1,8 @@
 //! Checker queries other than the shortest counterexample: deep violations, reachability, alternatives and knowledge.
 
-use consensus_lab::check::Doubt;
-use consensus_lab::lab::checker::{
-    Counterexample, Ending, FrameTime, KnowledgeTable, Query, Alternatives, Search, SearchStatus, search_knowledge,
-};
+use consensus_lab_check::{Doubt};
+use consensus_lab_engine::lab::checker::{Counterexample, Ending, FrameTime, KnowledgeTable, Query, SearchStatus};
+use crate::built_in::{search_knowledge};
 use consensus_lab::scenario::{measure, read};
 
 /// a wins the election, and its first entry is on its way.
@@ -21,7 +20,7 @@ fn raft(off: &[&str], steps: &[(&str, u8)]) -> Query {
 
 /// The search's status once it has found something or finished.
 fn first(asked: &Query) -> SearchStatus {
-    let mut search = Search::new(asked).expect("the query is valid");
+    let mut search = crate::built_in::search(asked).expect("the query is valid");
     while !search.advance() && search.known().found.is_none() {}
     search.known()
 }
@@ -52,7 +51,7 @@ fn random_walks_alone_find_a_minimal_schedule_and_call_it_short() {
 #[test]
 #[ignore = "slow: searches"]
 fn the_proof_reaches_the_depth_that_random_walks_found() {
-    let mut search = Search::new(&raft(&["log_term_vote"], &[])).expect("the query is valid");
+    let mut search = crate::built_in::search(&raft(&["log_term_vote"], &[])).expect("the query is valid");
     let mut endings = Vec::new();
     while endings.last() != Some(&Ending::Shortest) && !search.advance() {
         endings.push(search.known().ending);
@@ -90,7 +89,7 @@ fn any_kind_of_expectation_can_be_a_goal() {
         (&["vote_once"], "not property election_safety", 6),
     ] {
         let asked = Query { reach: words(&[reach]), moves: Some(0), ..raft(off, &[("timers", 2), ("requests", 1)]) };
-        let mut search = Search::new(&asked).expect("the query is valid");
+        let mut search = crate::built_in::search(&asked).expect("the query is valid");
         while !search.advance() {}
         assert_eq!(played(search.known().found).lines.len(), lines, "{reach}");
     }
@@ -108,7 +107,7 @@ fn a_partition_of_datagrams_can_heal() {
 #[ignore = "slow: searches"]
 fn a_run_that_has_failed_already_is_refused() {
     let script = played(first(&raft(&["vote_once"], &[("timers", 2)])).found).script;
-    let refusal = Search::new(&Query { script, ..Query::default() }).err().map(|diagnostic| diagnostic.message);
+    let refusal = crate::built_in::search(&Query { script, ..Query::default() }).err().map(|diagnostic| diagnostic.message);
     assert_eq!(
         refusal.as_deref(),
         Some("The property election_safety is already violated. Start at an earlier frame.")
@@ -154,7 +153,7 @@ fn some_alternatives_to_a_step_still_fail() {
     let before = found.lines[1].before.clone().expect("time does not advance");
     let moment = Some(FrameTime { frame: before.frame, time_ms: before.time_ms });
     let asked = Query { script: found.script, moment, steps: before.steps, ..Query::default() };
-    let mut roads = Alternatives::new(&asked).expect("the query is valid");
+    let mut roads = crate::built_in::alternatives(&asked).expect("the query is valid");
     while !roads.advance() {}
     let (failing, safe): (Vec<_>, Vec<_>) = roads.known().roads.into_iter().partition(|road| road.found.is_some());
     // Spending the last timeout on node a again leaves none for a rival.

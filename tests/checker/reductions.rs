@@ -2,17 +2,14 @@
 
 use std::cell::Cell;
 
-use consensus_lab::check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
-use consensus_lab::erased::Erased;
-use consensus_lab::lab::checker::{Ending, Query, Search};
-use consensus_lab::model;
-use consensus_lab::node::{
-    ClusterView, Context, Delay, Effects, Event, Finding, NodeId, Observation, Property, Protocol, Requirement,
-};
-use consensus_lab::protocol::raft::Raft;
-use consensus_lab::timeline::Cursor;
-use consensus_lab::view::Describe;
-use consensus_lab::world::{Action, WorldConfig};
+use consensus_lab_check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
+use consensus_lab_api::erased::{Erased};
+use consensus_lab_engine::lab::checker::{Ending, Query, Search};
+use consensus_lab_api::{model};
+use consensus_lab::node::{ClusterView, Context, Delay, Effects, Event, Finding, NodeId, Observation, Property, Protocol, Requirement};
+use consensus_lab::protocol::raft::{Raft};
+use consensus_lab_sim::timeline::{Cursor};
+use consensus_lab_sim::world::{Action, WorldConfig};
 
 use super::mc_raft::McRaft;
 use super::{end_of, scope};
@@ -43,7 +40,7 @@ fn compare<P: model::Model>(start: &Cursor<P>, question: &Question<P>) -> (Optio
 
 pub fn raft(nodes: &str, rules: &str, steps: &[(Budget, u8)], lines_max: u32) -> (Cursor<Raft>, Question<Raft>) {
     let start = end_of("raft", &format!("nodes {nodes}\nspacing 0ms\nrules ladder paper {rules}\nrun 0ms"));
-    let write = Raft::read_request(&["write", "x=1"], start.world().roster()).expect("the request is valid");
+    let write = Raft::DESCRIPTION.requests.read_request(&["write", "x=1"], start.world().roster()).expect("the request is valid");
     (start, Question { scope: scope(steps), requests: vec![write], lines_max, ..Question::default() })
 }
 
@@ -58,7 +55,7 @@ fn reductions_keep_the_length_of_the_shortest_counterexample() {
         ("a b c", "-term", &[(Budget::Timers, 2), (Budget::Requests, 2)], 8),
     ] {
         let (start, mut question) = raft(nodes, rules, steps, length);
-        question.requests.extend(Raft::read_request(&["write", "x=2"], start.world().roster()));
+        question.requests.extend(Raft::DESCRIPTION.requests.read_request(&["write", "x=2"], start.world().roster()));
         // First with the violation at the maximum depth, then with one step less.
         let (found, [all, pruned, reduced]) = compare(&start, &question);
         assert!(found.is_some() && reduced * 3 < pruned && pruned < all, "{rules}: {found:?} {all} {pruned} {reduced}");
@@ -226,7 +223,7 @@ fn a_query_is_reduced_unless_that_is_switched_off() {
     let steps = vec![("timers".to_owned(), 2)];
     let query = Query { protocol: "raft".into(), steps, moves: Some(0), events: Some(0), ..Query::default() };
     let [reduced, all] = [None, Some(Tuning::new(2, Reduction::Off))].map(|tuning| {
-        let mut search = Search::new(&query).expect("the query is valid");
+        let mut search = crate::built_in::search(&query).expect("the query is valid");
         tuning.into_iter().for_each(|tuning| search.tune(tuning));
         while !search.advance() {}
         assert_eq!(search.known().ending, Ending::None);

@@ -2,11 +2,11 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use consensus_lab::check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
-use consensus_lab::lab::checker::{Ending, Query, Search};
+use consensus_lab_check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
+use consensus_lab_engine::lab::checker::{Ending, Query, Search};
 use consensus_lab::node::{Context, Delay, Effects, Event, NodeId, Protocol};
-use consensus_lab::timeline::Cursor;
-use consensus_lab::world::Action;
+use consensus_lab_sim::timeline::{Cursor};
+use consensus_lab_sim::world::{Action};
 
 use super::reductions::{cluster, raft};
 use super::scope;
@@ -70,7 +70,7 @@ fn random_walks_on_their_own_thread_find_the_same_counterexample() {
     let query = Query { protocol: "raft".into(), off, events: Some(0), states: Some(20_000), ..Query::default() };
     let query = Query { moves: Some(40_000), ..query };
     let [alone, ahead] = [1, 2].map(|threads| {
-        let mut search = Search::new(&query).expect("the query is valid");
+        let mut search = crate::built_in::search(&query).expect("the query is valid");
         search.tune(Tuning::new(threads, Reduction::Full));
         let mut statuses = Vec::new();
         while !search.advance() {

@@ -30,14 +30,16 @@ use std::fs;
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 
-use consensus_lab::erased::Erased;
-use consensus_lab::lab::frame::contents;
-use consensus_lab::lab::words::explain;
-use consensus_lab::model::Presentation;
-use consensus_lab::node::Fingerprint;
-use consensus_lab::protocol::{self, raft::Raft};
-use consensus_lab::scenario::{Scenario, envelope_kind, play, write_action};
-use consensus_lab::world::{Step, World};
+use consensus_lab_api::erased::{Erased};
+use consensus_lab_engine::lab::frame::{contents};
+use consensus_lab_engine::lab::words::{explain};
+use consensus_lab_api::model::{Presentation};
+use consensus_lab_api::node::{Fingerprint};
+use consensus_lab::protocol::{self};
+use consensus_lab::protocol::raft::{Raft};
+use consensus_lab::scenario::{Scenario};
+use consensus_lab_engine::scenario::{envelope_kind, play, write_action};
+use consensus_lab_sim::world::{Step, World};
 
 use crate::properties::{assert_each_can_fail, violated_at};
 use crate::runs::{in_parallel, scripts};
@@ -265,7 +267,7 @@ fn said(recordings: &[Recorded]) -> BTreeSet<&str> {
 
 /// Runs with every kind of fault, which no scenario has.
 fn fault_runs() -> impl Iterator<Item = (String, String)> {
-    protocol::KEYS.iter().map(|key| {
+    crate::built_in::keys().iter().map(|key| {
         let name = format!("storms/{key}.txt");
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/golden").join(&name);
         (name, fs::read_to_string(file).expect("each protocol has a random-fault run"))

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use consensus_lab::history::{Judgement, judge_text};
+use consensus_lab_history::{Judgement, judge_text};
 
 fn fixture(name: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/histories").join(name);

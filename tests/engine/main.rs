@@ -3,6 +3,8 @@
 //! Select a module by name: `cargo native-test --test engine golden:: -- --ignored`.
 #![cfg(not(target_arch = "wasm32"))]
 
+#[path = "../support/built_in.rs"]
+mod built_in;
 #[path = "../support/runs.rs"]
 mod runs;
 #[allow(dead_code, reason = "tests/protocols uses the rest")]

@@ -6,7 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab::scenario::{Fix, Measured, Scenario, Verdict, measure, redundant_lines_with};
+use consensus_lab_engine::scenario::{Fix, Verdict, redundant_lines_with};
+use consensus_lab::scenario::{Measured, Scenario, measure};
 
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::{read, registry};

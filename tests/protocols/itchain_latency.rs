@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab::network::Options;
+use consensus_lab_sim::network::{Options};
 use consensus_lab::node::{NodeId, RuleSet};
-use consensus_lab::protocol::itchain::{Call, ItChain, Params, Request, Rules, Seal, State};
-use consensus_lab::schedule::earliest;
-use consensus_lab::world::{Action, World, WorldConfig};
+use consensus_lab::protocol::itchain::{Call, ItChain, Params, Request, Rules, State};
+use consensus_lab_itchain::{Seal};
+use consensus_lab_sim::schedule::{earliest};
+use consensus_lab_sim::world::{Action, World, WorldConfig};
 
 /// The time of the transaction, by which all nodes are connected.
 const MEETS_MS: u64 = 1_000;

@@ -2,6 +2,8 @@
 //! to compile. Select a module by name: `cargo native-test --test protocols swarm:: -- --ignored`.
 #![cfg(not(target_arch = "wasm32"))]
 
+#[path = "../support/built_in.rs"]
+mod built_in;
 #[path = "../support/runs.rs"]
 mod runs;
 #[allow(dead_code, reason = "tests/engine uses the rest")]

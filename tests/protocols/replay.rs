@@ -6,7 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab::lab::{Job, Lab, Limits, Progress};
+use consensus_lab_engine::lab::{Job};
+use consensus_lab::lab::{Lab, Limits, Progress};
 use consensus_lab::protocol::{self, Transport};
 
 use crate::is_full_tier;
@@ -215,7 +216,7 @@ fn actions_at_any_frame_replay_from_the_exported_script() {
 #[ignore = "slow: plays many runs"]
 fn actions_after_days_replay_and_a_run_ends_after_a_year() {
     const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
-    let script = format!("protocol {}\nnodes b\nseed 1", protocol::KEYS[0]);
+    let script = format!("protocol {}\nnodes b\nseed 1", crate::built_in::keys()[0]);
     let mut lab = open(&script, None, false).expect("the script is valid");
     run_to(&mut *lab, 1);
     for (line, at_ms) in [("crash b", 0), ("restart b", 40 * DAY_MS), ("crash b", 41 * DAY_MS), ("restart b", u64::MAX)]

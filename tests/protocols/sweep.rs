@@ -1,7 +1,8 @@
 //! A few sweep trials for every protocol and transport; `consensus-lab sweep` runs the full set.
 
-use consensus_lab::protocol::MODULES;
-use consensus_lab::scenario::{NetworkFault, Trial, measure, read};
+use consensus_lab::protocol::{MODULES};
+use consensus_lab_engine::scenario::{NetworkFault, Trial};
+use consensus_lab::scenario::{measure, read};
 
 #[test]
 #[ignore = "slow: plays many runs"]
@@ -9,8 +10,8 @@ fn every_protocol_converges_after_network_faults() {
     for (place, module) in MODULES.iter().enumerate() {
         for (turn, weather) in NetworkFault::ALL.into_iter().enumerate() {
             let trial = Trial { module, weather, seed: (place * NetworkFault::ALL.len() + turn) as u64 };
-            let measured = trial.measure().expect("the script runs");
-            assert!(measured.is_as_declared, "{}\n{}", measured.message, trial.script().unwrap_or_default());
+            let measured = trial.measure_with(consensus_lab::protocol::registry()).expect("the script runs");
+            assert!(measured.is_as_declared, "{}\n{}", measured.message, trial.script_with(consensus_lab::protocol::registry()).unwrap_or_default());
         }
     }
 }
@@ -24,7 +25,7 @@ fn a_trial_fails_without_the_recovery_rule() {
     {
         let module = MODULES.iter().find(|module| module.key == key).expect(key);
         let trial = Trial { module, weather: NetworkFault::AllCut, seed: 1 };
-        let mut scenario = read(&trial.script().expect(key)).expect("it reads");
+        let mut scenario = read(&trial.script_with(consensus_lab::protocol::registry()).expect(key)).expect("it reads");
         scenario.switch_rules(rule).expect("the rule exists");
         let measured = measure(&scenario, trial.seed).expect("the script runs");
         assert!(!measured.is_as_declared, "{key} does without {rule}");
@@ -34,7 +35,7 @@ fn a_trial_fails_without_the_recovery_rule() {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn the_seed_determines_the_trial() {
-    let script = |seed| Trial { module: &MODULES[0], weather: NetworkFault::LinkCut, seed }.script();
+    let script = |seed| Trial { module: &MODULES[0], weather: NetworkFault::LinkCut, seed }.script_with(consensus_lab::protocol::registry());
     assert_eq!(script(3), script(3));
     assert_ne!(script(3), script(4));
 }

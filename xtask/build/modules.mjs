@@ -83,7 +83,7 @@ function featuresOf(key, { modules }) {
   if (key === CHECKER) return ['check', ...modules];
   if (key === EDITOR) return [key, ...modules];
   if (key === ALL) return ['protocols', TRACE];
-  return [key];
+  return ['lab', key];
 }
 
 /** @param {string} key @param {Workspace} workspace @param {Mode} mode */

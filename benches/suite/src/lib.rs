@@ -7,7 +7,7 @@ pub mod raft_rs_cluster;
 pub mod socket_pair;
 
 use consensus_lab::node::{Context, Delay, Effects, Event, KeyFields, NodeId, Protocol};
-use consensus_lab::world::{Action, World, WorldConfig};
+use consensus_lab_sim::world::{Action, World, WorldConfig};
 
 /// The minimum and maximum delay between a node's datagrams, in milliseconds.
 const WAIT_MS: (u32, u32) = (50, 150);

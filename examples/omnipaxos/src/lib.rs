@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use consensus_lab_sdk::{
-    Cell, Cluster, Context, Entry, Event, Fields, Label, MemoryState, Observation, Protocol, Settings, Status, Tone,
+    Cell, Cluster, Context, Entry, Event, Fields, Label, MemoryState, Observation, Plugin, Settings, Status, Tone,
     Value, Violation, export, json,
 };
 use omnipaxos::ballot_leader_election::Ballot;
@@ -103,7 +103,7 @@ impl Node {
     }
 }
 
-impl Protocol for Node {
+impl Plugin for Node {
     /// The decided entries.
     type Watched = Vec<Command>;
     type History = History;

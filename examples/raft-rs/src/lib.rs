@@ -6,7 +6,7 @@ mod wire;
 use std::collections::BTreeSet;
 
 use consensus_lab_sdk::{
-    self as sdk, Cell, Cluster, Context, Event, Fields, Label, MemoryState, Observation, Protocol, Settings, Status,
+    self as sdk, Cell, Cluster, Context, Event, Fields, Label, MemoryState, Observation, Plugin, Settings, Status,
     Tone, Value, Violation, export, json,
 };
 use raft::eraftpb::{Entry, HardState, Message};
@@ -166,7 +166,7 @@ impl Node {
     }
 }
 
-impl Protocol for Node {
+impl Plugin for Node {
     type Watched = Watched;
     type History = History;
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use consensus_lab::plugin::{Compiled, Instance, Runtime};
+use consensus_lab_plugin::{Compiled, Instance, Runtime};
 
 /// The longest message of the host that is kept, in bytes.
 const ERROR_BYTES_MAX: usize = 500;

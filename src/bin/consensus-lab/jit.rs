@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use consensus_lab::plugin::limits::MEMORY_BYTES_MAX;
-use consensus_lab::plugin::{Compiled, Instance, Runtime};
+use consensus_lab_plugin::limits::{MEMORY_BYTES_MAX};
+use consensus_lab_plugin::{Compiled, Instance, Runtime};
 use wasmtime::{Config, Engine, Memory, Module, Store, Trap, Val};
 
 /// The module's own limit on its stack is reached first.

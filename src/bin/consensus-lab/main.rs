@@ -20,7 +20,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 fn main() -> std::process::ExitCode {
     let registry = consensus_lab::protocol::registry();
     #[cfg(not(target_os = "unknown"))]
-    return consensus_lab::cli::run_with_plugins(registry, &plugins::Files::default());
+    return consensus_lab_cli::run_with_plugins(registry, &plugins::Files::default());
     #[cfg(target_os = "unknown")]
     consensus_lab::cli::run(registry)
 }

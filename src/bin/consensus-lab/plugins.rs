@@ -8,12 +8,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::{env, fs};
 
-use consensus_lab::Registry;
-use consensus_lab::cli::{Plugins, bundle};
+use consensus_lab::{Registry};
+use consensus_lab_cli::{Plugins, bundle};
 #[cfg(not(any(target_os = "wasi", all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))))]
-use consensus_lab::plugin::Interpreter as Engine;
-use consensus_lab::plugin::limits::MODULE_BYTES_MAX;
-use consensus_lab::plugin::{Failure, Loader, Plugin, Runtime, SHIPPED, STARTER, register_deferred};
+use consensus_lab_plugin::{Interpreter as Engine};
+use consensus_lab_plugin::limits::{MODULE_BYTES_MAX};
+use consensus_lab_plugin::{Failure, Loader, Plugin, Runtime, SHIPPED, STARTER, register_deferred};
 
 #[cfg(target_os = "wasi")]
 use crate::hosted::Hosted as Engine;

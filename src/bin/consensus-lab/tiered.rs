@@ -3,7 +3,7 @@
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
-use consensus_lab::plugin::{Compiled, Instance, Interpreter, Runtime};
+use consensus_lab_plugin::{Compiled, Instance, Interpreter, Runtime};
 
 use crate::jit::Compiler;
 

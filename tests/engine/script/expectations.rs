@@ -1,16 +1,15 @@
 //! Compares the evaluation of expectations with a naive reference that inspects every frame in full.
 
-use consensus_lab::erased::Erased;
-use consensus_lab::lab::frame::properties;
-use consensus_lab::network::Payload;
+use consensus_lab_api::erased::{Erased};
+use consensus_lab_engine::lab::frame::{properties};
+use consensus_lab_sim::network::{Payload};
 use consensus_lab::node::{Answer, Event, Finding, NodeId};
-use consensus_lab::protocol::watercraft::WaterCraft;
-use consensus_lab::scenario::{
-    Among, Amount, Claim, Expectation, Judge, Operator, When, Who, envelope_kind, play, read,
-};
-use consensus_lab::timeline::{KeyKind, Timeline};
+use consensus_lab::protocol::watercraft::{WaterCraft};
+use consensus_lab_engine::scenario::{Among, Amount, Claim, Expectation, Judge, Operator, When, Who, envelope_kind, play};
+use consensus_lab::scenario::{read};
+use consensus_lab_sim::timeline::{KeyKind, Timeline};
 use consensus_lab::view::{Describe, NodeView};
-use consensus_lab::world::{Machine, Status};
+use consensus_lab_sim::world::{Machine, Status};
 use expect_test::{Expect, expect};
 
 use super::EVERY_WORD;
@@ -219,7 +218,7 @@ impl Written {
             messages.map(|envelope| (envelope_kind::<WaterCraft>(envelope), name(envelope.from), name(envelope.to)));
         let step = timeline.step();
         let me = step.and_then(|step| step.node).map(name).unwrap_or_default();
-        let asks = |request| (WaterCraft::write_request(request, world.roster()), me.clone());
+        let asks = |request| (WaterCraft::DESCRIPTION.requests.write_request(request, world.roster()), me.clone());
         let asked = step.and_then(|step| match &step.event {
             Some(Event::Request(request)) => Some(asks(request)),
             _ => None,
@@ -228,7 +227,7 @@ impl Written {
         let replies = step.into_iter().flat_map(|step| &step.replies);
         Self {
             at_ms: world.now_ms(),
-            notes: notes.map(|note| (WaterCraft::note_kind(note), me.clone())).collect(),
+            notes: notes.map(|note| (WaterCraft::DESCRIPTION.notes.note_kind(note), me.clone())).collect(),
             asked,
             answers: replies.map(|(request, answer)| (asks(request), answer.clone())).collect(),
             nodes: world.machines().filter_map(node).collect(),

@@ -1,15 +1,16 @@
 //! Every kind of fault against every protocol: the run is reproducible from its script and from its history.
 
-use consensus_lab::erased::Erased;
-use consensus_lab::protocol;
-use consensus_lab::scenario::{Scenario, ScriptCursor, play, read, write_script};
-use consensus_lab::timeline::Timeline;
-use consensus_lab::world::{Action, Chaos};
+use consensus_lab_api::erased::{Erased};
+use consensus_lab::{protocol};
+use consensus_lab::scenario::{Scenario, read};
+use consensus_lab_engine::scenario::{ScriptCursor, play, write_script};
+use consensus_lab_sim::timeline::{Timeline};
+use consensus_lab_sim::world::{Action, Chaos};
 
 const SEEDS: u64 = 3;
 
 /// The lines that choose a protocol and its transport.
-fn head(card: &protocol::ProtocolSummary) -> String {
+fn head(card: &consensus_lab_api::module::ProtocolSummary) -> String {
     let transport = match card.module.transport {
         protocol::Transport::Direct => String::new(),
         other => format!("transport {}\n", other.word()),
@@ -18,7 +19,7 @@ fn head(card: &protocol::ProtocolSummary) -> String {
 }
 
 /// Faults of every kind, for ten seconds.
-fn script(card: &protocol::ProtocolSummary, seed: u64) -> String {
+fn script(card: &consensus_lab_api::module::ProtocolSummary, seed: u64) -> String {
     let all = Chaos::words().into_iter().filter(|word| !["every", "aim", "down", "by", "buggify"].contains(word));
     let weights: Vec<String> = all.map(|word| format!("{word}=2")).collect();
     format!(
@@ -81,7 +82,7 @@ fn kinds(timeline: &Timeline<Erased>) -> Vec<String> {
 
 #[test]
 fn a_run_with_every_kind_of_fault_replays_from_its_script_for_every_protocol() {
-    for card in protocol::cards() {
+    for card in crate::built_in::cards() {
         for seed in 1..=SEEDS {
             let scenario = read(&script(&card, seed)).unwrap_or_else(|error| panic!("{}: {error}", card.module.key));
             assert_replays(&scenario);
@@ -90,7 +91,7 @@ fn a_run_with_every_kind_of_fault_replays_from_its_script_for_every_protocol() {
 }
 
 /// The nodes and messages in each frame of a fault-free run with the given buggify probability.
-fn calm_run(card: &protocol::ProtocolSummary, share: &str) -> Vec<u64> {
+fn calm_run(card: &consensus_lab_api::module::ProtocolSummary, share: &str) -> Vec<u64> {
     let asks = match card.module.protocol {
         "raft" => "write x=1 to a",
         "watercraft" => "set x 1 at a",
@@ -117,7 +118,7 @@ fn calm_run(card: &protocol::ProtocolSummary, share: &str) -> Vec<u64> {
 
 #[test]
 fn buggify_branches_are_taken_on_request_and_violate_nothing() {
-    for card in protocol::cards() {
+    for card in crate::built_in::cards() {
         let [usual, rare] = ["0%", "50%"].map(|share| calm_run(&card, share));
         assert!(usual != rare, "{}: no buggify branch was taken", card.module.key);
     }

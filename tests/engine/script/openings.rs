@@ -1,18 +1,19 @@
 //! The opening frame, which a user sees first, for every protocol.
 
-use consensus_lab::lab::{self, Lab, Limits};
+use consensus_lab_engine::lab::{self};
+use consensus_lab::lab::{Lab, Limits};
 use expect_test::{Expect, expect};
 
 use super::EVERY_WORD;
 
 /// The opening frame of a run, and the nodes' cells at that frame.
 fn check(script: &str, expected: &Expect) {
-    let mut lab = lab::open(script, Some("1"), false).expect("the script is valid");
+    let mut lab = consensus_lab::lab::open(script, Some("1"), false).expect("the script is valid");
     let frame = lab.opening();
     assert_eq!(lab.status().frames, 0, "the run's position is unchanged");
     go(&mut *lab, frame);
     let shown = lab.frame(None);
-    let row = |row: &consensus_lab::view::Row| format!("{} {} {}", row.name, row.status, row.cells[0].text);
+    let row = |row: &consensus_lab_api::view::Row| format!("{} {} {}", row.name, row.status, row.cells[0].text);
     let rows: Vec<String> = shown.rows.iter().map(row).collect();
     expected.assert_eq(&format!("frame {} at {} ms: {}", shown.frame, shown.time_ms, rows.join(", ")));
     // It does not depend on how much is recorded or on the current position.

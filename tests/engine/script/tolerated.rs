@@ -1,6 +1,7 @@
 //! Loose script text that is played all the same, and gets at most a warning.
 
-use consensus_lab::scenario::{diagnose, measure, read};
+use crate::built_in::{diagnose};
+use consensus_lab::scenario::{measure, read};
 
 /// Asserts that the script ends as it declares, and returns the verdict's message.
 #[track_caller]

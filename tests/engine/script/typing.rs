@@ -1,6 +1,8 @@
 //! Editor support: all diagnostics at once, and completions that the parser accepts.
 
-use consensus_lab::scenario::{Completion, Diagnostic, complete, complete_with, diagnose, diagnose_with, read};
+use consensus_lab_engine::scenario::{Completion, complete_with, diagnose_with};
+use consensus_lab::scenario::{Diagnostic, read};
+use crate::built_in::{complete, diagnose};
 use expect_test::{Expect, expect};
 use proptest::prelude::*;
 

@@ -1,9 +1,10 @@
 //! Requests that repeat: `every` and `cancel every`.
 
-use consensus_lab::erased::Erased;
-use consensus_lab::scenario::{ScriptCursor, play, read, read_line, write_action, write_script};
-use consensus_lab::timeline::{Line, Position, Timeline};
-use consensus_lab::world::{Action, REPEATS_MAX, REPETITIONS_MAX};
+use consensus_lab_api::erased::{Erased};
+use consensus_lab_engine::scenario::{ScriptCursor, play, read_line, write_action, write_script};
+use consensus_lab::scenario::{read};
+use consensus_lab_sim::timeline::{Line, Position, Timeline};
+use consensus_lab_sim::world::{Action, REPEATS_MAX, REPETITIONS_MAX};
 
 /// Raft, in which b is elected at once.
 const HEAD: &str = "protocol raft\nnodes a b c\nspacing 0ms\nat 100ms force no_leader at b\nrun 5s\n";

@@ -1,13 +1,14 @@
 //! The parser accepts everything that the writer produces: times, percentages, settings and actions of every protocol,
 //! with arbitrary values.
 
-use consensus_lab::erased::Erased;
-use consensus_lab::model::Presentation;
-use consensus_lab::network::{MessageKind, Options, Trap, Treatment, read_percent, write_percent};
+use consensus_lab_api::erased::{Erased};
+use consensus_lab_api::model::{Presentation};
+use consensus_lab_sim::network::{MessageKind, Options, Trap, Treatment, read_percent, write_percent};
 use consensus_lab::node::{NodeId, ParamInfo, ParamSet, read_duration_ms, write_duration_ms};
-use consensus_lab::protocol;
-use consensus_lab::scenario::{Scenario, TIME_MS_MAX, play, read, read_line, write_action};
-use consensus_lab::world::{Action, Chaos, CrashCause, World};
+use consensus_lab::{protocol};
+use consensus_lab::scenario::{Scenario, read};
+use consensus_lab_engine::scenario::{TIME_MS_MAX, play, read_line, write_action};
+use consensus_lab_sim::world::{Action, Chaos, CrashCause, World};
 use proptest::prelude::*;
 use proptest::sample::Index;
 
@@ -218,7 +219,7 @@ proptest! {
 
     #[test]
     fn actions_round_trip(frame in any::<Index>(), picks in any::<[Index; 4]>(), number in number()) {
-        for card in protocol::cards() {
+        for card in crate::built_in::cards() {
             let scenario = read(&card.script()).expect("the default script is valid");
 write_and_read(&scenario, frame, &picks, number)?;
         }
@@ -232,7 +233,7 @@ proptest! {
     fn times_and_percentages_round_trip(number in number()) {
         let time_ms = number.min(TIME_MS_MAX);
         prop_assert_eq!(read_duration_ms(&write_duration_ms(time_ms)), Some(time_ms));
-        let scenario = format!("protocol {}\nnodes b\nat {} crash b", protocol::KEYS[0], write_duration_ms(time_ms));
+        let scenario = format!("protocol {}\nnodes b\nat {} crash b", crate::built_in::keys()[0], write_duration_ms(time_ms));
         prop_assert!(read(&scenario).is_ok(), "{}", scenario);
         let share = u32::try_from(number % 10_000_001).unwrap();
         prop_assert_eq!(read_percent(&write_percent(share), 10_000_000), Some(share));

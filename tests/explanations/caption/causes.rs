@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab::lab::caption_statement::{Event, Source};
+use consensus_lab_engine::lab::caption_statement::{Event, Source};
 
 use super::{Interval, first_frame, last_frame};
 use crate::faults::is_repair;

@@ -7,8 +7,8 @@ mod phrases;
 mod summary;
 mod wording;
 
-use consensus_lab::lab::Caption;
-use consensus_lab::lab::caption_statement::{Event, Statement};
+use consensus_lab_engine::lab::{Caption};
+use consensus_lab_engine::lab::caption_statement::{Event, Statement};
 
 use crate::history::{Frame, History};
 use crate::report::{Check, Report, Verdict};

@@ -3,12 +3,12 @@
 
 use std::rc::Rc;
 
-use consensus_lab::erased::Erased;
-use consensus_lab::lab::ChainEvent;
-use consensus_lab::lab::chain_statement::{Act, Aspect, Difference, Line, Remark, StepFacts, Stretch, Variation};
-use consensus_lab::model::Presentation;
-use consensus_lab::node::fingerprint_of;
-use consensus_lab::scenario::Claim;
+use consensus_lab_api::erased::{Erased};
+use consensus_lab_engine::lab::{ChainEvent};
+use consensus_lab_engine::lab::chain_statement::{Act, Aspect, Difference, Line, Remark, StepFacts, Stretch, Variation};
+use consensus_lab_api::model::{Presentation};
+use consensus_lab::node::{fingerprint_of};
+use consensus_lab_engine::scenario::{Claim};
 
 use super::Chain;
 use super::remarks::own_frame;

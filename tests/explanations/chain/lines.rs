@@ -1,7 +1,7 @@
 //! Checks the subjects of the lines: their steps, their order, what they merge and the times that they give.
 
-use consensus_lab::lab::ChainEvent;
-use consensus_lab::lab::chain_statement::{Line, StepFacts, Subject};
+use consensus_lab_engine::lab::{ChainEvent};
+use consensus_lab_engine::lab::chain_statement::{Line, StepFacts, Subject};
 
 use super::{Chain, steps};
 use crate::faults::is_fault_or_repair;

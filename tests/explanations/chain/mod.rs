@@ -15,10 +15,10 @@ mod wording;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use consensus_lab::info::PropertyInfo;
-use consensus_lab::lab::chain_statement::{Line, StepFacts, Variation};
-use consensus_lab::lab::{ChainEvent, Explanation};
-use consensus_lab::scenario::{Claim, Expectation};
+use consensus_lab_api::info::{PropertyInfo};
+use consensus_lab_engine::lab::chain_statement::{Line, StepFacts, Variation};
+use consensus_lab_engine::lab::{ChainEvent, Explanation};
+use consensus_lab_engine::scenario::{Claim, Expectation};
 
 use crate::history::{Frame, History};
 use crate::report::{Check, Report};

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab::info::PropertyKind;
+use consensus_lab_api::info::{PropertyKind};
 use consensus_lab::node::{Finding, NodeId};
 
 use super::Chain;

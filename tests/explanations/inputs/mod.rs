@@ -9,8 +9,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use consensus_lab::Registry;
-use consensus_lab::plugin::{Interpreter, Loader};
+use consensus_lab::{Registry};
+use consensus_lab_plugin::{Interpreter, Loader};
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))

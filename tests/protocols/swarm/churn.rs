@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use consensus_lab::lab::swarm::{ChurnPace, Judged, Profile, Reason};
+use consensus_lab_engine::lab::swarm::{ChurnPace, Judged, Profile, Reason};
 use consensus_lab::scenario::{measure, read};
 
 use super::{REGISTRY, swarm, violation};

@@ -2,15 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab::check::random_run::{Clients, RandomRun, Violation};
-use consensus_lab::lab::swarm::{Profile, Swarm};
+use consensus_lab_check::random_run::{Clients, RandomRun, Violation};
+use consensus_lab_engine::lab::swarm::{Profile, Swarm};
 use consensus_lab::node::{Answer, NodeId};
-use consensus_lab::protocol::raft::{Progress, Raft, Request, Role, State, Timer};
-use consensus_lab::scenario::{self, read};
-use consensus_lab::schedule::{Chaos, Faults, Weights};
-use consensus_lab::timeline::Cursor;
-use consensus_lab::view::Workload;
-use consensus_lab::world::{Action, CrashCause, Status, World};
+use consensus_lab_raft::{Progress};
+use consensus_lab::protocol::raft::{Raft, Request, Role, State, Timer};
+use consensus_lab_engine::scenario::{self};
+use consensus_lab::scenario::{read};
+use consensus_lab_sim::schedule::{Chaos, Faults, Weights};
+use consensus_lab_sim::timeline::{Cursor};
+use consensus_lab::view::{Workload};
+use consensus_lab_sim::world::{Action, CrashCause, Status, World};
 
 use super::inspect::{Inspector, inspect, play, states};
 use super::{assert_finds, assert_holds, shrunk, swarm};
