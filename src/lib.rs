@@ -83,12 +83,23 @@ pub use consensus_lab_api::rule_set;
 /// A protocol's behaviour: [`Protocol`](node::Protocol), and the pure functions [`start`](node::start) and
 /// [`step`](node::step) that run one of its nodes.
 pub mod node {
-    pub use consensus_lab_api::node::{Answer, AnswerKind, Buggify, ClusterView, Connection, Context, Data, Delay, Disk, DiskRecord, Driver, Effect, Effects, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation, ParamError, ParamInfo, ParamSet, Property, Protocol, Requirement, Roster, RosterError, RuleGroup, RuleInfo, RulePreset, RuleSet, Sometimes, fingerprint_of, read_choice, read_duration_ms, read_number, write_duration_ms, start, step};
+    pub use consensus_lab_api::node::{
+        Answer, AnswerKind, Buggify, ClusterView, Connection, Context, Data, Delay, Disk, DiskRecord, Driver, Effect,
+        Effects, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation, ParamError, ParamInfo, ParamSet,
+        Property, Protocol, Requirement, Roster, RosterError, RuleGroup, RuleInfo, RulePreset, RuleSet, Sometimes,
+        fingerprint_of, read_choice, read_duration_ms, read_number, start, step, write_duration_ms,
+    };
 }
 
 /// How a protocol is shown and scripted: its [`Description`](view::Description), and the types of that one's fields.
 pub mod view {
-    pub use consensus_lab_api::view::{Describe, Description, Column, Content, NodeView, Domain, RoleInfo, Relation, Pair, Sheet, SheetColumn, SheetRow, SheetRows, Appearance, CellKind, ColumnStyle, Drawing, SequenceEntry, Diagram, DiagramBlock, DiagramBody, DiagramPhase, ByteSpan, TreeNode, Transit, RunView, MessageFormat, MessageShape, MessageStyle, TimerFormat, Narrator, Narration, Phrase, say, ToArg, count_of, list_of, RequestFormat, RequestForm, KeyValueModel, Pace, RoundTrips, Warning, Proof, Workload, SearchStart, FactForm};
+    pub use consensus_lab_api::view::{
+        Appearance, ByteSpan, CellKind, Column, ColumnStyle, Content, Describe, Description, Diagram, DiagramBlock,
+        DiagramBody, DiagramPhase, Domain, Drawing, FactForm, KeyValueModel, MessageFormat, MessageShape, MessageStyle,
+        Narration, Narrator, NodeView, Pace, Pair, Phrase, Proof, Relation, RequestForm, RequestFormat, RoleInfo,
+        RoundTrips, RunView, SearchStart, SequenceEntry, Sheet, SheetColumn, SheetRow, SheetRows, TimerFormat, ToArg,
+        Transit, TreeNode, Warning, Workload, count_of, list_of, say,
+    };
 }
 
 /// Maps and sets that iterate and hash in the same way on every platform.
@@ -98,7 +109,11 @@ pub mod collections {
 
 /// Checks a history of operations for linearizability.
 pub mod history {
-    pub use consensus_lab_history::{Call, CasRegister, Checker, Event, FormError, History, Invocation, Judgement, Limits, Linearization, Model, Operation, Pending, Response, TextInvocation, TextResponse, TextStore, Transition, judge, judge_text, linearize};
+    pub use consensus_lab_history::{
+        Call, CasRegister, Checker, Event, FormError, History, Invocation, Judgement, Limits, Linearization, Model,
+        Operation, Pending, Response, TextInvocation, TextResponse, TextStore, Transition, judge, judge_text,
+        linearize,
+    };
 }
 
 /// The command line, for the protocols of a registry.

@@ -1,11 +1,13 @@
 //! Fuzzes a socket. It must not panic, must be deterministic, must keep its buffers bounded, and must report
 //! opening and closing at most once.
 use consensus_lab::node::{Connection, NodeId, Roster, RuleSet};
-use consensus_lab_sockets::params::{Params};
-use consensus_lab_sockets::rules::{Rules};
-use consensus_lab_sockets::socket::{CloseCause, Env, Fault, Kind, Outgoing, Output, Socket, SocketId, SocketTimer, WRITERS_MAX};
-use consensus_lab_sockets::wire::{Wire};
-use consensus_lab_sockets::wire::chunk_reader::{PAYLOAD_BYTES_MAX};
+use consensus_lab_sockets::params::Params;
+use consensus_lab_sockets::rules::Rules;
+use consensus_lab_sockets::socket::{
+    CloseCause, Env, Fault, Kind, Outgoing, Output, Socket, SocketId, SocketTimer, WRITERS_MAX,
+};
+use consensus_lab_sockets::wire::Wire;
+use consensus_lab_sockets::wire::chunk_reader::PAYLOAD_BYTES_MAX;
 use serde::Deserialize;
 
 const INPUTS_MAX: usize = 256;

@@ -4,13 +4,13 @@
 use std::sync::Arc;
 
 use consensus_lab::node::{Context, Disk, Effect, Event, NodeId, Observation, Protocol, Roster, start, step};
-use consensus_lab_api::node::{rules_of_bits};
 use consensus_lab::protocol::itchain::ItChain;
 use consensus_lab::protocol::pocket::{Pocket, Socketed};
 use consensus_lab::protocol::raft::Raft;
 use consensus_lab::protocol::watercraft::WaterCraft;
 use consensus_lab::view::{Describe, NodeView, SheetRows};
-use consensus_lab_api::view::{lists};
+use consensus_lab_api::node::rules_of_bits;
+use consensus_lab_api::view::lists;
 use serde::Deserialize;
 
 use super::anything::Decisions;
@@ -90,7 +90,9 @@ impl Play<'_> {
                     for effect in outcome.1 {
                         match effect {
                             Effect::Save(write) => disk.apply(write),
-                            Effect::Note(note) => _ = P::explain(&note, ctx.me, &ctx.roster),
+                            Effect::Note(note) => {
+                                _ = P::DESCRIPTION.notes.narrate(&note, None, &ctx.roster).sentence(ctx.me, &ctx.roster)
+                            }
                             Effect::Send { message, .. } => _ = P::DESCRIPTION.messages.describe(&message, &ctx.roster),
                             _ => {}
                         }

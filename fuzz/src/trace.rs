@@ -1,7 +1,7 @@
 //! Fuzzes the trace reader. A file must either be rejected, or open and render in every view.
 
-use consensus_lab_engine::lab::{Job};
-use consensus_lab::lab::{open};
+use consensus_lab::lab::open;
+use consensus_lab_engine::lab::Job;
 
 /// Fragments of traces. Each input byte selects one, so that short inputs get past the first syntax error.
 const PIECES: [&str; 32] = [

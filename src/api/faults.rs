@@ -8,6 +8,7 @@ use crate::system_model::FaultSet;
 
 /// What a fault or a repair acts on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum Target {
     /// Whether a node is running, paused or down.
     Status,
@@ -21,6 +22,7 @@ pub enum Target {
 }
 
 /// A row of the table.
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct FaultInfo {
     pub target: Target,
     /// The kind that ends it. A kind that sets a value is its own repair.
@@ -81,9 +83,11 @@ macro_rules! table {
     ($($(#[$doc:meta])* $kind:ident $word:literal { $($field:ident: $value:expr,)* })*) => {
         /// A kind of fault or repair.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        #[expect(missing_docs, reason = "the table of faults describes each kind")]
         pub enum FaultKind { $($(#[$doc])* $kind,)* }
 
         impl FaultKind {
+            /// Every kind, in the table's order.
             pub const ALL: &[Self] = &[$(Self::$kind,)*];
         }
 
@@ -231,6 +235,7 @@ table! {
 }
 
 impl FaultKind {
+    /// The kind that scripts name with this word.
     pub fn of_word(word: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|kind| !word.is_empty() && kind.word() == word)
     }
@@ -245,10 +250,12 @@ impl FaultKind {
         WORDS[self as usize]
     }
 
+    /// Its row of the table.
     pub const fn info(self) -> &'static FaultInfo {
         &ROWS[self as usize]
     }
 
+    /// What several such faults are called.
     pub fn plural(self) -> &'static str {
         self.info().plural
     }

@@ -49,8 +49,8 @@ impl<P: Protocol> From<&Property<P>> for PropertyInfo {
 }
 
 /// A [`Sometimes`](crate::node::Sometimes) without its check.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct SometimesInfo {
     pub property: &'static str,
     pub title: String,
@@ -69,7 +69,6 @@ pub struct ProtocolInfo {
     pub summary: &'static str,
     pub welcome: &'static str,
     pub proof: Proof,
-    #[doc(hidden)]
     pub tolerance: Option<Tolerance>,
     /// The convergence timeout with the default parameters.
     pub convergence_timeout_ms: u64,
@@ -180,13 +179,11 @@ impl ProtocolInfo {
     }
 
     /// What it assumes of faults, links, clocks and nodes.
-    #[doc(hidden)]
     pub fn system_model(&self) -> &'static SystemModel {
         self.loaded.as_ref().map_or(SystemModel::DEFAULT, |loaded| loaded.system_model())
     }
 
     /// What a search has to reach, in the order of the conditions' indices.
-    #[doc(hidden)]
     pub fn sometimes(&self) -> Vec<SometimesInfo> {
         let declared = |&(property, title)| SometimesInfo { property, title: String::from(title), is_declared: true };
         self.loaded.as_ref().map_or_else(|| self.sometimes.iter().map(declared).collect(), |loaded| loaded.sometimes())

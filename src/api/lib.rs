@@ -8,14 +8,11 @@
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
-#[doc(hidden)]
 pub mod checksum;
 pub mod collections;
 pub mod erased;
-#[doc(hidden)]
 mod faults;
 pub mod info;
-#[doc(hidden)]
 pub mod inspector;
 pub mod loaded;
 pub mod model;
@@ -23,10 +20,8 @@ pub mod module;
 pub mod node;
 pub mod registry;
 pub mod remote;
-#[doc(hidden)]
 pub mod system_model;
 pub mod view;
-#[doc(hidden)]
 pub mod walker;
 
 /// For [`rule_set!`], whose callers need not depend on serde.

@@ -53,7 +53,6 @@ pub struct Gaps {
 pub const FOUNDERS_PARAM: &str = "founding nodes";
 
 /// The kind of the note with which a loaded protocol reports that its code has failed.
-#[doc(hidden)]
 pub const FAILURE_NOTE_KIND: &str = "PluginFails";
 
 /// What a compiled protocol provides through `Default` and function pointers.
@@ -83,116 +82,97 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
     }
 
     /// Whether the nodes of the `nodes` line are its only members.
-    #[doc(hidden)]
     fn has_fixed_members(&self) -> bool {
         false
     }
 
     /// Whether it is certain that no node ever has a timer with this word.
-    #[doc(hidden)]
     fn lacks_timer(&self, _word: &str) -> bool {
         false
     }
 
     /// Whether its first request decides the outcome, so that only faults during that request test anything.
-    #[doc(hidden)]
     fn is_one_shot(&self) -> bool {
         false
     }
 
     /// An estimate of the time that this thread has spent in its steps, in microseconds. It uses no clock, so a search
     /// that shares its time by it takes the same course on every machine.
-    #[doc(hidden)]
     fn work_us(&self) -> u64 {
         0
     }
 
     /// Says whether this thread plays random runs now, and returns what was said before. Those are longer than an author
     /// may have planned for, so an observer that outgrows the limits there leaves its run unchecked instead of failed.
-    #[doc(hidden)]
     fn set_sampling(&self, _is_sampling: bool) -> bool {
         false
     }
 
     /// Says whether this thread replays variations of a run now, and returns what was said before. Those never happened,
     /// so a call that fails in one is no failure of the protocol.
-    #[doc(hidden)]
     fn set_hypothetical(&self, _is_hypothetical: bool) -> bool {
         false
     }
 
     /// A new inspector, if it has source code.
-    #[doc(hidden)]
     fn inspector(&self) -> Option<Box<dyn Inspector>> {
         None
     }
 
     /// A new walker, if its code can take random walks by itself.
-    #[doc(hidden)]
     fn walker(&self) -> Option<Box<dyn Walker>> {
         None
     }
 
     /// Says that its nodes serve a program from now on, which needs their answers and values whole.
-    #[doc(hidden)]
     fn serve_program(&self) {}
 
     /// By how much a clock may be fast or slow, if its safety relies on timers that keep their order.
-    #[doc(hidden)]
     fn drift_percent(&self) -> Option<u8> {
         None
     }
 
     /// What it assumes of faults, links, clocks and nodes.
-    #[doc(hidden)]
     fn system_model(&self) -> &'static SystemModel {
         SystemModel::DEFAULT
     }
 
     /// A request as an operation of the sequential model that it declares.
-    #[doc(hidden)]
     fn operation(&self, _request: &str) -> Option<Box<dyn ClientOperation>> {
         None
     }
 
     /// The id of the property that checks those operations.
-    #[doc(hidden)]
     fn client_property(&self) -> Option<&'static str> {
         None
     }
 
     /// Whether that property compares the answer to this request with the model's.
-    #[doc(hidden)]
     fn judges_answer(&self, _request: &str) -> bool {
         false
     }
 
     /// What a search has to reach.
-    #[doc(hidden)]
     fn sometimes(&self) -> Vec<SometimesInfo> {
         Vec::new()
     }
 
     /// The smallest cluster in which it promises progress, if it declares one.
-    #[doc(hidden)]
     fn progress_nodes_min(&self) -> Option<u8> {
         None
     }
 
     /// Actions like those of its workload, in which values repeat. Empty unless it leaves open whether they may.
-    #[doc(hidden)]
     fn actions_with_repeats(&self) -> &'static [(u32, &'static str)] {
         &[]
     }
 
     /// The requests of one run, with another value wherever only those actions would have sent one.
-    #[doc(hidden)]
     fn without_repeats(&self, requests: &[String]) -> Vec<String> {
         requests.to_vec()
     }
 
     /// The configurations that random runs try besides that of its workload.
-    #[doc(hidden)]
     fn workload_variants(&self) -> Vec<WorkloadVariant> {
         Vec::new()
     }
@@ -208,17 +188,18 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
 }
 
 /// What `Describe::key_of`, `is_read` and `held_after` say about the request of a compiled protocol.
-#[doc(hidden)]
 pub trait ClientOperation {
     /// The index of the property that checks these operations.
     fn property(&self) -> usize;
+    /// The key that it accesses.
     fn key(&self) -> Arc<str>;
+    /// Whether it never changes what its key holds.
     fn is_read(&self) -> bool;
+    /// See [`KeyValueModel::held_after`](crate::view::KeyValueModel::held_after).
     fn held_after(&self, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>>;
 }
 
 /// A configuration of a protocol with a fault model of its own. The texts are templates, as in a workload.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WorkloadVariant {
     /// Replaces the workload's `params` line, unless it is empty.

@@ -57,7 +57,6 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn on_event(ctx: &Context<Self>, state: &mut Self::State, event: Event<Self>, out: &mut Effects<Self>);
     fn key_fields(state: &Self::State) -> KeyFields;
     fn importance(note: &Self::Note) -> Option<Importance>;
-    #[doc(hidden)]
     fn awaited(_why: &Self::Note) -> Option<u64> {
         None
     }
@@ -76,25 +75,19 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn rule_count(rules: &Self::Rules) -> usize;
     /// The name of the rule with this index.
     fn rule_name(rules: &Self::Rules, index: usize) -> RuleName;
-    #[doc(hidden)]
     fn observes_durable(_rules: &Self::Rules) -> bool {
         false
     }
-    #[doc(hidden)]
     fn system_model(_rules: &Self::Rules) -> &'static SystemModel {
         SystemModel::DEFAULT
     }
-    #[doc(hidden)]
     fn part_of(_params: &Self::Params, _name: &str) -> Option<&'static Part> {
         None
     }
-    #[doc(hidden)]
     fn is_for_part(_request: &Self::Request, _roster: &Roster, _part: &Part) -> bool {
         true
     }
-    #[doc(hidden)]
     fn reads_clock(rules: &Self::Rules) -> bool;
-    #[doc(hidden)]
     fn quiet_ms(state: &Self::State, extensions: u32) -> Option<u32>;
     /// See [`RuleSet::is_on`].
     fn is_on(rules: &Self::Rules, index: usize) -> bool;
@@ -115,7 +108,6 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn observe(seen: &mut Self::Observer, observation: Observation<'_, Self>);
     fn forget(seen: &mut Self::Observer, is_asked: &dyn Fn(&str) -> bool);
     fn observed_fingerprint(state: &Self::State) -> Option<u64>;
-    #[doc(hidden)]
     fn outline(_state: &Self::State) -> Vec<(u64, &str)> {
         Vec::new()
     }
@@ -124,12 +116,10 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn properties(rules: &Self::Rules) -> impl Iterator<Item = PropertyInfo>;
     /// How long the property with this index may fail, in milliseconds; 0 for an invariant.
     fn timeout_ms(params: &Self::Params, property: usize) -> u64;
-    #[doc(hidden)]
     fn size_allowance_ms(_rules: &Self::Rules, _params: &Self::Params, _property: usize, _nodes: usize) -> u64 {
         0
     }
     /// Whether the condition with this index in [`Protocol::sometimes`] holds.
-    #[doc(hidden)]
     fn is_reached(cluster: ClusterView<'_, Self>, condition: usize) -> bool;
     /// Checks the properties whose indices `is_asked` accepts. Returns a finding for every property, `Holds` for those
     /// that were not asked, and the cluster's groups if they were computed. `cluster.since` is ignored.
@@ -321,7 +311,7 @@ pub trait Presentation: Model {
     fn pair(node: &NodeView<'_, Self>, relation: usize, other: NodeId) -> Pair;
     /// Adds a node's rows of a sheet.
     fn rows(node: &NodeView<'_, Self>, sheet: usize, rows: &mut SheetRows);
-    #[doc(hidden)]
+    /// See [`Description::health`](crate::view::Description::health).
     fn health(cluster: ClusterView<'_, Self>, in_flight: InFlight<'_>) -> Option<Assessment>;
     /// See [`Description::warnings`](crate::view::Description::warnings).
     fn warnings(rules: &Self::Rules, params: &Self::Params, trips: &RoundTrips) -> Vec<Warning>;
@@ -336,11 +326,11 @@ pub trait Presentation: Model {
     fn outranks(later: &Self::Note, first: &Self::Note) -> bool;
     /// See [`KeyValueModel::client_of`](crate::view::KeyValueModel::client_of).
     fn client_of(request: &Self::Request) -> Option<&str>;
-    #[doc(hidden)]
+    /// See [`RequestFormat::request_info`](crate::view::RequestFormat::request_info).
     fn request_info(_request: &Self::Request, _node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
         None
     }
-    #[doc(hidden)]
+    /// See [`RequestFormat::evidence`](crate::view::RequestFormat::evidence).
     fn evidence(_receipt: &Receipt, _node: &NodeView<'_, Self>, _notes: &[&Self::Note]) -> Evidence {
         Evidence::Absent
     }

@@ -104,13 +104,12 @@ impl Registry {
     }
 
     /// Sets the advice for a script that names a protocol which is not here.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_advice(self, advice: &'static str) -> Self {
         Self(self.0, advice)
     }
 
-    #[doc(hidden)]
+    /// What [`with_advice`](Self::with_advice) has set.
     pub fn advice(&self) -> &'static str {
         self.1
     }

@@ -11,6 +11,7 @@ pub use crate::faults::{FaultInfo, FaultKind, Target};
 pub struct FaultSet(u16);
 
 impl FaultSet {
+    /// The empty set.
     pub const NONE: Self = Self(0);
     /// The kinds that some fault counts as.
     pub const ALL: Self = {
@@ -22,6 +23,7 @@ impl FaultSet {
         Self(bits)
     };
 
+    /// The set of these kinds.
     pub const fn of(mut kinds: &[FaultKind]) -> Self {
         let mut bits = 0;
         while let [kind, rest @ ..] = kinds {
@@ -31,23 +33,28 @@ impl FaultSet {
         Self(bits)
     }
 
+    /// Whether it has this kind.
     pub fn contains(self, kind: FaultKind) -> bool {
         self.0.unbounded_shr(kind as u32) & 1 == 1
     }
 
+    /// Whether both have a kind in common.
     pub fn overlaps(self, other: Self) -> bool {
         self.0 & other.0 != 0
     }
 
+    /// Adds the kinds of `other`.
     pub fn add(&mut self, other: Self) {
         self.0 |= other.0;
     }
 
+    /// The kinds that `other` lacks.
     #[must_use]
     pub fn without(self, other: Self) -> Self {
         Self(self.0 & !other.0)
     }
 
+    /// Its kinds, in the order of the table of faults.
     pub fn iter(self) -> impl Iterator<Item = FaultKind> {
         FaultKind::ALL.iter().copied().filter(move |kind| self.contains(*kind))
     }
@@ -55,6 +62,7 @@ impl FaultSet {
 
 /// A part that some nodes play, such as controller, server or client.
 #[derive(Clone, Debug, Default)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Part {
     pub id: String,
     /// How many nodes play it; `None` for all that the other parts leave.

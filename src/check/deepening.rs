@@ -97,7 +97,6 @@ impl<P: Model> DeepeningSearch<P> {
     }
 
     /// Like [`allow_any_request_order`](Self::allow_any_request_order), with new values for each request.
-    #[doc(hidden)]
     pub fn set_request_rows(&mut self, rows: RequestRows) {
         self.search.space.bounds.requests = rows;
         self.allow_any_request_order();
@@ -158,49 +157,41 @@ impl<P: Model> DeepeningSearch<P> {
     }
 
     /// Whether any step so far has given the invariants something new to judge, other than a crash or a restart.
-    #[doc(hidden)]
     pub fn has_news(&self) -> bool {
         self.search.space.interner.has_news
     }
 
     /// Looks for the protocol's `sometimes` conditions with these indices too. Call it before the first `advance`.
-    #[doc(hidden)]
     pub fn look_for(&mut self, conditions: Vec<usize>) {
         self.search.space.unreached = conditions;
     }
 
     /// Those of them that no state has met.
-    #[doc(hidden)]
     pub fn unreached(&self) -> &[usize] {
         &self.search.space.unreached
     }
 
     /// Whether an invariant could not be checked in some state.
-    #[doc(hidden)]
     pub fn has_given_up(&self) -> bool {
         self.search.space.has_given_up.get()
     }
 
     /// The distinct requests that nodes have got so far, and those that they have answered as done.
-    #[doc(hidden)]
     pub fn client_traffic(&self) -> (&Requests<P>, &Answers<P>) {
         (&self.search.space.interner.asked, &self.search.space.interner.done)
     }
 
     /// Whether it has seen a running timer that it may fire early.
-    #[doc(hidden)]
     pub fn has_free_timers(&self) -> bool {
         self.search.space.interner.has_free_timers
     }
 
     /// Whether it has seen a running timer that fires only on time, and so never in this search.
-    #[doc(hidden)]
     pub fn has_timed_timers(&self) -> bool {
         self.search.space.interner.has_timed_timers
     }
 
     /// The faults that its steps so far stand for.
-    #[doc(hidden)]
     pub fn tried(&self) -> FaultSet {
         self.search.space.interner.tried
     }

@@ -298,13 +298,11 @@ impl<P: Model> Interventions<P> {
     }
 
     /// Gives each request of a run new values. Call it before the first `advance`.
-    #[doc(hidden)]
     pub fn set_request_rows(&mut self, rows: RequestRows) {
         self.rows = rows;
     }
 
     /// The faults that it has injected so far.
-    #[doc(hidden)]
     pub fn injected(&self) -> FaultSet {
         self.injected
     }

@@ -59,7 +59,6 @@ pub use knowledge::{Doubt, Fact, Knowledge};
 pub use question::{BYTES_MAX, Goal, Question};
 pub use random_search::RandomSearch;
 pub use replay::{Witness, fails};
-#[doc(hidden)]
 pub use requests::RequestRows;
 pub use scope::{Budget, STEPS_MAX, Scope};
 pub use shrink::shrink;

@@ -108,32 +108,27 @@ impl<P: Model> RandomSearch<P> {
     }
 
     /// Like [`allow_any_request_order`](Self::allow_any_request_order), with new values for each request.
-    #[doc(hidden)]
     pub fn set_request_rows(&mut self, rows: RequestRows) {
         self.space.bounds.requests = rows;
         self.allow_any_request_order();
     }
 
     /// The faults that its steps so far stand for.
-    #[doc(hidden)]
     pub fn tried(&self) -> FaultSet {
         self.space.interner.tried
     }
 
     /// Continues with another seed.
-    #[doc(hidden)]
     pub fn set_seed(&mut self, seed: u64) {
         self.rng = Rng::new(seed);
     }
 
     /// The number of distinct steps in its cache, which stops changing once the walks repeat themselves.
-    #[doc(hidden)]
     pub fn distinct_steps(&self) -> u64 {
         self.space.interner.distinct_steps()
     }
 
     /// How many machines and observers the walks have met that look different to the invariants.
-    #[doc(hidden)]
     pub fn distinct_views(&self) -> usize {
         let mut views = super::hash::FingerprintSet::default();
         let machines = self.space.interner.tables.machines.iter();

@@ -46,7 +46,6 @@ use consensus_lab_api::registry::Registry;
 use consensus_lab_engine::lab::VERSION;
 use consensus_lab_host::{lanes, output, system};
 
-#[doc(hidden)]
 pub use bundler::bundle;
 use consensus_lab_host::CallError;
 use consensus_lab_host::args::DEFAULT_SEED as SEED;

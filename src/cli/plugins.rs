@@ -26,34 +26,28 @@ pub trait Plugins {
     fn failure(&self) -> Option<String>;
 
     /// Called before the run that is printed is played, so that `failure` is that run's and not the search's first.
-    #[doc(hidden)]
     fn prefer_next_failure(&self) {}
 
     /// The number of failures so far, which tells `run` in which of its files a plug-in fails.
-    #[doc(hidden)]
     fn failure_count(&self) -> usize {
         self.failure().iter().count()
     }
 
     /// Called once the command is known to take enough steps to pay for compiling a plug-in. After `register`, it
     /// affects only WASI programs.
-    #[doc(hidden)]
     fn expect_search(&self) {}
 
     /// Called before `register` if the user lets random walks leave the sandbox. Returns whether this program can do that.
-    #[doc(hidden)]
     fn trust(&self) -> bool {
         false
     }
 
     /// The likely errors that the plug-ins have shown so far.
-    #[doc(hidden)]
     fn warnings(&self) -> Vec<String> {
         Vec::new()
     }
 
     /// The code that was registered in the place of a file, if that had to be bundled.
-    #[doc(hidden)]
     fn bundle_of(&self, _file: &Path) -> Option<String> {
         None
     }

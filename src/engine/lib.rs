@@ -17,7 +17,6 @@ mod explanation;
 mod figure;
 pub mod lab;
 pub mod scenario;
-#[doc(hidden)]
 pub mod session;
 mod swarm;
 #[cfg(test)]

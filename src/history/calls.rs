@@ -19,7 +19,6 @@ pub struct History {
     /// The initial value of every key, as EDN.
     pub(crate) initial: Arc<str>,
     /// Signs that the file does not mean what was read, as sentences. They put either verdict in doubt.
-    #[doc(hidden)]
     pub warnings: Vec<String>,
 }
 
@@ -160,7 +159,6 @@ impl History {
     ///
     /// # Errors
     /// A read returns a collection that was never written.
-    #[doc(hidden)]
     pub fn check_model(&self) -> Result<(), FormError> {
         let written = self.calls.iter().filter_map(|call| match &call.action {
             Action::Write(value) | Action::Cas(_, value) => Some(value),

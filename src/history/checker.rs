@@ -121,11 +121,6 @@ impl<O: Transition, C> Checker<O, C> {
         &self.pending
     }
 
-    /// The caller of a pending operation.
-    pub fn caller_mut(&mut self, id: u64) -> Option<&mut C> {
-        self.pending.iter_mut().find(|pending| pending.id == id).map(|pending| &mut pending.caller)
-    }
-
     /// Records an invocation. `id` must differ from that of every pending operation.
     pub fn invoke(&mut self, id: u64, operation: O, caller: C) {
         if operation.is_read() {
@@ -151,7 +146,6 @@ impl<O: Transition, C> Checker<O, C> {
     }
 
     /// The same for one of these equal pending operations. `ids` are as for [`Self::respond`].
-    #[doc(hidden)]
     pub fn abandon_one_of(&mut self, ids: &[u64], limits: &Limits) {
         let Some((last, operation)) = ids.last().and_then(|&last| Some((last, self.operation(last)?))) else { return };
         if !operation.is_read() {

@@ -25,7 +25,6 @@ mod error;
 mod jepsen;
 mod json;
 mod model;
-#[doc(hidden)]
 pub mod monitor;
 mod monitored;
 mod recorded;

@@ -53,7 +53,6 @@ impl History {
     }
 
     /// Why it would mean little that this history is linearizable, as a sentence.
-    #[doc(hidden)]
     pub fn vacuity_warning(&self) -> Option<&'static str> {
         let succeeded = || self.calls.iter().filter(|call| call.outcome == EntryKind::Ok);
         let mut updates = self.calls.iter().filter(|call| !matches!(call.action, Action::Read(_)));

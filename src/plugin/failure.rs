@@ -46,7 +46,6 @@ pub struct Failure {
     /// The call that failed, such as `b handles Prepare from a`; empty while the plug-in is loaded.
     pub during: String,
     /// Whether the source did not load because it has imports.
-    #[doc(hidden)]
     pub has_imports: bool,
     /// The lines that have called `line`, the nearest first.
     pub(crate) callers: Box<[u32]>,

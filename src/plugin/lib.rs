@@ -53,15 +53,12 @@ pub use failure::{Failure, FailureKind};
 #[cfg(not(target_arch = "wasm32"))]
 pub use interpreter::Interpreter;
 pub use loader::{Loader, QUICKJS_PACKAGE, metered_engine};
-#[doc(hidden)]
 #[cfg(not(target_arch = "wasm32"))]
 pub use native_script::running_calls;
 pub use plugin::Plugin;
-#[doc(hidden)]
 pub use protocol::Plugged;
 pub use register::register_deferred;
 pub use runtime::{Compiled, Instance, Runtime};
-#[doc(hidden)]
 pub use walks::TrustedEngine;
 
 /// The name and the source of each protocol that is shipped as a plug-in.

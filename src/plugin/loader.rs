@@ -65,7 +65,6 @@ impl Loader {
     }
 
     /// A loader that needs no file: it runs JavaScript in the QuickJS that is linked into this crate.
-    #[doc(hidden)]
     #[cfg(not(target_arch = "wasm32"))]
     pub fn with_linked_engine(runtime: impl Runtime + 'static) -> Self {
         Self::bare(Box::new(runtime), None).with_rehearsal().with_inspector()
@@ -77,7 +76,6 @@ impl Loader {
     }
 
     /// The same for a module that never searches, which leaves the rehearsal out of its download.
-    #[doc(hidden)]
     pub fn for_playing(runtime: impl Runtime + 'static, engine: Arc<dyn Compiled>) -> Self {
         let read_engine: ReadEngine = Box::new(|| unreachable!("the engine is set"));
         Self { engine: OnceLock::from(Ok(engine)), ..Self::bare(Box::new(runtime), Some(read_engine)) }
@@ -86,21 +84,18 @@ impl Loader {
     /// Lets explanations show source lines, and searches walk inside the guest. Only a loader
     /// [with its own engine](Self::with_engine) needs this call, so that a module that does neither leaves them out of its
     /// download.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_inspector(self) -> Self {
         Self { inspect: Some(inspect), walk: Some(walker), ..self }
     }
 
     /// Lets random walks run JavaScript outside the sandbox. Only the user can decide that.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_trusted_engine(self, engine: TrustedEngine) -> Self {
         Self { trusted: Some(engine), ..self }
     }
 
     /// Also loads WASI programs. A module that does not call this leaves their host out of its download.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_wasi(self) -> Self {
         Self { load_wasi: Some(crate::wasi::load), ..self }
@@ -115,7 +110,6 @@ impl Loader {
     }
 
     /// Like [`load`](Self::load). If the code names a source map, failures and explanations have the lines of that.
-    #[doc(hidden)]
     pub fn load_mapped(&self, code: &[u8], read: ReadMap<'_>) -> Result<Arc<Plugin>, Failure> {
         let source = str::from_utf8(code).ok().filter(|source| !source.starts_with('\0'));
         let Some((code, address)) = source.and_then(source_map::split) else { return self.load(code) };

@@ -205,25 +205,21 @@ impl Plugin {
     }
 
     /// Lets the next failure, if there is one, count as the first.
-    #[doc(hidden)]
     pub fn prefer_next_failure(&self) {
         self.prefers_next_failure.store(true, Ordering::Relaxed);
     }
 
     /// The number of failed calls so far, including repeated ones.
-    #[doc(hidden)]
     pub fn failure_count(&self) -> usize {
         self.failure_count.load(Ordering::Relaxed)
     }
 
     /// The likely mistakes that its calls have shown so far, each once.
-    #[doc(hidden)]
     pub fn warnings(&self) -> Vec<String> {
         self.warnings.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// For a page, as JSON: whether the members are fixed, and the parts of a cluster with these nodes.
-    #[doc(hidden)]
     pub fn members_json(&self, nodes: &[String]) -> String {
         crate::system_model::members_json(self.description, nodes)
     }

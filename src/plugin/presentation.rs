@@ -4,9 +4,9 @@ use std::sync::LazyLock;
 
 use consensus_lab_api::node::{Answer, AnswerKind, Roster, fingerprint_of};
 use consensus_lab_api::view::{
-    Column, ComputedLists, Content, Describe, Description, Drawing, MessageFormat, MessageShape,
-    MessageStyle, Narration, Narrator, NodeView, RealTime, Relation, RequestForm, RequestFormat, RoundTrips,
-    RuntimeTraits, SearchStart, Sheet, TimerFormat, Warning,
+    Column, ComputedLists, Content, Describe, Description, Drawing, MessageFormat, MessageShape, MessageStyle,
+    Narration, Narrator, NodeView, RealTime, Relation, RequestForm, RequestFormat, RoundTrips, RuntimeTraits,
+    SearchStart, Sheet, TimerFormat, Warning,
 };
 
 use crate::description::Shape;

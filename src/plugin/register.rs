@@ -93,8 +93,8 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     info.proof = Proof { ask: &it.proof.request.0, shows: &it.proof.expect.0, nodes_min };
     let counts_restarted = it.workload.ends_with_proof == Some(false);
     info.tolerance = it.proof.down.map(|down| Tolerance { counts_restarted, ..Tolerance::of(down) });
-    info.convergence_timeout_ms =
-        base.convergence_timeout_ms - DIRECT.convergence_timeout_ms + it.convergence_ms.map_or(DIRECT.convergence_timeout_ms, u64::from);
+    info.convergence_timeout_ms = base.convergence_timeout_ms - DIRECT.convergence_timeout_ms
+        + it.convergence_ms.map_or(DIRECT.convergence_timeout_ms, u64::from);
     info.column_domain = |_| Domain::Any;
     info.group_of = |_| "";
     info.presets = &[];

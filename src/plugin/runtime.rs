@@ -23,7 +23,6 @@ pub trait Compiled: Send + Sync {
 
     /// The same module on a faster engine, if that is worth its start once all instances have used this much fuel. Only
     /// the instances of a WASI program can move there.
-    #[doc(hidden)]
     fn faster(&self, _fuel: u64) -> Option<Arc<dyn Compiled>> {
         None
     }

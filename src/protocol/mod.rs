@@ -10,25 +10,34 @@ use crate::Registry;
 /// Raft: leader election, log replication, changes of membership, snapshots and reads.
 #[cfg(any(feature = "raft", feature = "raft-sockets"))]
 pub mod raft {
-    pub use consensus_lab_raft::{Raft, Message, AppendEntries, AppendEntriesResponse, InstallSnapshot, InstallSnapshotResponse, RequestVote, RequestVoteResponse, Request, Change, Command, ClientSession, Entry, Applied, Persistent, Write, State, Role, Timer, Rules, Switches, Params, Membership, Index, Term, Note};
+    pub use consensus_lab_raft::{
+        AppendEntries, AppendEntriesResponse, Applied, Change, ClientSession, Command, Entry, Index, InstallSnapshot,
+        InstallSnapshotResponse, Membership, Message, Note, Params, Persistent, Raft, Request, RequestVote,
+        RequestVoteResponse, Role, Rules, State, Switches, Term, Timer, Write,
+    };
 }
 
 /// WaterCraft: peers form a group, whose host follows from a fixed order.
 #[cfg(any(feature = "watercraft", feature = "watercraft-sockets"))]
 pub mod watercraft {
-    pub use consensus_lab_watercraft::{WaterCraft, Message, Request, Durable, Write, State, Role, Timer, Rules, Switches, Params, HostPolicy, Note};
+    pub use consensus_lab_watercraft::{
+        Durable, HostPolicy, Message, Note, Params, Request, Role, Rules, State, Switches, Timer, WaterCraft, Write,
+    };
 }
 
 /// it-chain: peers agree on a leader, and turn transactions into blocks.
 #[cfg(any(feature = "itchain", feature = "itchain-sockets"))]
 pub mod itchain {
-    pub use consensus_lab_itchain::{ItChain, Message, Request, Call, Block, Transaction, Durable, Write, State, Timer, Rules, Switches, Params, Engine, Note};
+    pub use consensus_lab_itchain::{
+        Block, Call, Durable, Engine, ItChain, Message, Note, Params, Request, Rules, State, Switches, Timer,
+        Transaction, Write,
+    };
 }
 
 /// Pocket-style sockets: a transport layer, by itself or beneath another protocol.
 #[cfg(feature = "sockets")]
 pub mod pocket {
-    pub use consensus_lab_sockets::{Pocket, Socketed, Order, Request, Params, ParamsOf, Rules, RulesOf, Switches};
+    pub use consensus_lab_sockets::{Order, Params, ParamsOf, Pocket, Request, Rules, RulesOf, Socketed, Switches};
 }
 
 /// Code that needs the type of a built-in protocol which is known only by its key. See [`visit`].
@@ -101,9 +110,9 @@ pub fn registry() -> &'static Registry {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::scenario::{measure, read};
     use consensus_lab_api::module::ProtocolSummary;
     use consensus_lab_api::node::{RULES_MAX, RuleSet};
-    use crate::scenario::{measure, read};
 
     struct Key;
 

@@ -201,7 +201,6 @@ macro_rules! export {
 /// The path and text of each source file of a starter crate. It gets a copy of the SDK, so that it builds whichever
 /// way the lab was installed.
 #[cfg(feature = "starter")]
-#[doc(hidden)]
 pub const STARTER_SOURCES: [(&str, &str); 5] = [
     ("src/lib.rs", include_str!("starter.rs")),
     ("sdk/lib.rs", include_str!("lib.rs")),

@@ -89,7 +89,6 @@ impl TraceError {
 }
 
 /// The history in a document's first fenced block of JSON or after its comments, with the document's line numbers.
-#[doc(hidden)]
 pub fn fenced_history(text: &str) -> Option<String> {
     if has_operations(text) { None } else { embedded::extract(text).filter(|block| has_operations(block)) }
 }
@@ -99,7 +98,6 @@ fn starts_like_json(text: &str) -> bool {
 }
 
 /// The number that a trace's own tool gives to its first state: TLC counts from 1.
-#[doc(hidden)]
 pub fn first_state_number(text: &str) -> usize {
     if has_operations(text) {
         return 0;

@@ -55,14 +55,12 @@ macro_rules! export_checker {
             }
 
             /// Whether further checkers for the same request can help this one as its lanes.
-            #[doc(hidden)]
             #[wasm_bindgen(js_name = hasLanes)]
             pub fn has_lanes(&self) -> bool {
                 matches!(&self.0, Work::Search(it) if it.preset.search.has_lanes())
             }
 
             /// Makes this a lane of another checker, numbered from 1. Call it before `advance`.
-            #[doc(hidden)]
             #[wasm_bindgen(js_name = setLane)]
             pub fn set_lane(&mut self, lane: usize) {
                 if let Work::Search(it) = &mut self.0 {
@@ -71,14 +69,12 @@ macro_rules! export_checker {
             }
 
             /// What this lane has done so far, for `mergeLane`.
-            #[doc(hidden)]
             #[wasm_bindgen(js_name = laneReport)]
             pub fn lane_report(&self) -> Result<JsValue, JsValue> {
                 if let Work::Search(it) = &self.0 { shown(&it.preset.search.lane_report()) } else { Ok(JsValue::NULL) }
             }
 
             /// Takes a lane's latest report.
-            #[doc(hidden)]
             #[wasm_bindgen(js_name = mergeLane)]
             pub fn merge_lane(&mut self, lane: usize, report: JsValue) -> Result<(), JsValue> {
                 if let Work::Search(it) = &mut self.0 {

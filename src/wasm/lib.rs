@@ -11,14 +11,12 @@ mod card;
 mod checker;
 mod editor;
 mod error;
-#[doc(hidden)]
 pub mod figure;
 mod node;
 mod object;
 mod plugin;
 mod run;
 mod session;
-#[doc(hidden)]
 pub mod step;
 
 /// The names that the macro expansions use.
@@ -70,5 +68,4 @@ macro_rules! export_wasm {
     };
 }
 
-#[doc(hidden)]
 pub use consensus_lab_api::registry::Registry;

@@ -160,14 +160,12 @@ macro_rules! export_plugin_loader {
         }
 
         /// The likely mistakes that the plug-in's calls have shown so far.
-        #[doc(hidden)]
         #[wasm_bindgen(js_name = pluginWarnings, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn plugin_warnings() -> Vec<String> {
             LOADED.get().map(|(plugin, _)| plugin.warnings()).unwrap_or_default()
         }
 
         /// As JSON: whether the members are fixed, and the parts of a cluster with these nodes.
-        #[doc(hidden)]
         #[wasm_bindgen(js_name = pluginMembers, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn plugin_members(nodes: Vec<String>) -> String {
             LOADED.get().map_or_else(|| "{}".to_owned(), |(plugin, _)| plugin.members_json(&nodes))

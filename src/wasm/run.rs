@@ -58,14 +58,12 @@ macro_rules! export_core {
         }
 
         /// A script as data. It is not validated.
-        #[doc(hidden)]
         #[wasm_bindgen(js_name = parseScript, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn parse_script(script: &str) -> Result<JsValue, JsValue> {
             shown(&if const { $reads_scripts } { scenario::syntax::parse_script(script) } else { Default::default() })
         }
 
         /// An action as data. It is not validated.
-        #[doc(hidden)]
         #[wasm_bindgen(js_name = parseAction, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn parse_action(line: &str) -> Result<JsValue, JsValue> {
             shown(&if const { $reads_scripts } { scenario::syntax::parse_action(line) } else { Default::default() })
@@ -120,7 +118,6 @@ macro_rules! export_core {
             }
 
             /// Whether the protocol claims to tolerate the faults of this word of a `chaos` line.
-            #[doc(hidden)]
             pub fn tolerates(&self, word: &str) -> bool {
                 self.lab.tolerates(word)
             }
@@ -203,7 +200,6 @@ macro_rules! export_core {
             }
 
             /// What the card of a table shows.
-            #[doc(hidden)]
             pub fn card(&mut self, request: JsValue) -> Result<JsValue, JsValue> {
                 card_plan(self.lab.as_mut(), request)
             }
@@ -214,7 +210,6 @@ macro_rules! export_core {
             }
 
             /// What has become of the clients' requests at a frame, compared with frame `since`.
-            #[doc(hidden)]
             pub fn requests(&self, since: f64, frame: f64) -> Result<JsValue, JsValue> {
                 shown(&self.lab.requests(position(since), position(frame)))
             }
@@ -288,7 +283,6 @@ macro_rules! export_core {
 
             /// The last frame of a counterexample's start state: infinite until the branch has left it, and 0 for any
             /// other run.
-            #[doc(hidden)]
             #[wasm_bindgen(js_name = startFrame)]
             pub fn start_frame(&self) -> f64 {
                 let Some(steps) = self.steps else { return 0.0 };
@@ -344,33 +338,28 @@ macro_rules! export_core {
             }
 
             /// Appends a line to the recording of a real-time cluster, for `run` to follow.
-            #[doc(hidden)]
             pub fn record(&mut self, line: &str) -> Result<(), JsValue> {
                 self.lab.record(line).map_err(|error| diagnostic(&error))
             }
 
             /// Whether the current frame is one that a real-time cluster has recorded.
-            #[doc(hidden)]
             #[wasm_bindgen(js_name = isRecorded)]
             pub fn is_recorded(&self) -> bool {
                 self.lab.is_recorded()
             }
 
             /// Checks an action line at the current frame, and returns it with names in place of roles.
-            #[doc(hidden)]
             pub fn resolve(&self, line: &str) -> Result<String, JsValue> {
                 self.lab.resolve(&composed(line)).map_err(|error| action_error(&error))
             }
 
             /// How the script plays in real time.
-            #[doc(hidden)]
             #[wasm_bindgen(js_name = realTimePlan)]
             pub fn real_time_plan(&self) -> Result<JsValue, JsValue> {
                 shown(&self.lab.real_time_plan().map_err(|error| diagnostic(&error))?)
             }
 
             /// An action line as data for a real-time cluster. With `nth`, it is that turn of a repeated request.
-            #[doc(hidden)]
             #[wasm_bindgen(js_name = realTimeOrder)]
             pub fn real_time_order(&self, line: &str, nth: Option<u32>) -> Result<JsValue, JsValue> {
                 shown(&self.lab.real_time_order(&composed(line), nth).map_err(|error| diagnostic(&error))?)

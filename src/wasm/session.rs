@@ -6,7 +6,6 @@
 macro_rules! export_session {
     ($registry:expr) => {
         /// Searches as `consensus-lab test` does.
-        #[doc(hidden)]
         #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
         pub struct TestSession {
             session: $crate::support::Session<$crate::support::session::Test>,
@@ -63,7 +62,6 @@ macro_rules! export_session {
 macro_rules! export_fault_session {
     ($registry:expr) => {
         /// Judges runs with random faults.
-        #[doc(hidden)]
         #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
         pub struct FaultSession($crate::support::Session<$crate::support::session::Faults>);
 

@@ -2,9 +2,9 @@
 
 #![cfg(target_arch = "wasm32")]
 
-use consensus_lab::node::{fingerprint_of};
+use consensus_lab::node::fingerprint_of;
 use consensus_lab::wasm::{Core, version};
-use consensus_lab::wasm_node::{NodeHost};
+use consensus_lab::wasm_node::NodeHost;
 use js_sys::Reflect;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};

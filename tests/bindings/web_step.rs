@@ -2,7 +2,7 @@
 
 #![cfg(target_arch = "wasm32")]
 
-use consensus_lab::protocol::watercraft::{WaterCraft};
+use consensus_lab::protocol::watercraft::WaterCraft;
 use serde_json::json;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 

@@ -5,7 +5,7 @@
 #[path = "../support/trace.rs"]
 mod trace;
 
-use consensus_lab::wasm::{Core};
+use consensus_lab::wasm::Core;
 use js_sys::Reflect;
 use trace::{Nodes, trace_with};
 use wasm_bindgen::JsValue;

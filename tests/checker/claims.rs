@@ -1,8 +1,8 @@
 //! What a search finds with default options, and which assumptions its result reports.
 
-use consensus_lab_engine::lab::checker::{Ending, Query, Report, SearchStatus};
 use consensus_lab::protocol::{self, Transport};
 use consensus_lab::scenario::{measure, read};
+use consensus_lab_engine::lab::checker::{Ending, Query, Report, SearchStatus};
 
 fn strings(all: &[&str]) -> Vec<String> {
     all.iter().map(ToString::to_string).collect()

@@ -4,10 +4,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use consensus_lab_engine::lab::checker::{Ending, Query, SearchStatus};
 use consensus_lab::protocol::{self, Module, Transport};
-use consensus_lab::scenario::{measure};
+use consensus_lab::scenario::measure;
 use consensus_lab_engine::lab::checker::Search;
+use consensus_lab_engine::lab::checker::{Ending, Query, SearchStatus};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
@@ -115,7 +115,8 @@ fn each_scenario_fails_as_its_row_says() {
 fn quick_counterexamples_are_found_and_proved_again() {
     let mut stale = Vec::new();
     // A plug-in's rows need the limits of the command `counterexamples`. The command line's tests repeat one for Paxos.
-    for (module, rows) in tables().into_iter().filter(|(module, _)| crate::built_in::keys().contains(&module.protocol)) {
+    for (module, rows) in tables().into_iter().filter(|(module, _)| crate::built_in::keys().contains(&module.protocol))
+    {
         for Row { rule, found, .. } in rows.iter().step_by(if is_full_tier() { 1 } else { QUICK_ROWS_APART }) {
             let Some(Found { steps: lines, ending, effort, unit, seed }) = found else { continue };
             let effort = |wanted: &str| (unit == wanted).then_some(effort.unwrap_or(u64::MAX));

@@ -4,9 +4,9 @@
 //! tests are not in tests/protocols.
 #![cfg(not(target_arch = "wasm32"))]
 
-#[allow(dead_code, reason = "tests/engine uses the rest")]
 #[path = "../support/built_in.rs"]
 mod built_in;
+#[allow(dead_code, reason = "tests/engine uses the rest")]
 #[path = "../support/shipped.rs"]
 mod shipped;
 #[path = "../support/tier.rs"]
@@ -21,14 +21,14 @@ mod reductions;
 mod slow;
 mod threads;
 
-use consensus_lab_check::{Budget, EventSearch, Question, Scope, SearchEnd};
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_api::info::{PropertyKind};
-use consensus_lab_engine::lab::checker::{SearchConfig, inject_faults};
-use consensus_lab_api::model::{Model, Presentation};
-use consensus_lab_engine::scenario::{Fix, play};
 use consensus_lab::scenario::{measure, read};
-use consensus_lab_sim::timeline::{Cursor};
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::info::PropertyKind;
+use consensus_lab_api::model::{Model, Presentation};
+use consensus_lab_check::{Budget, EventSearch, Question, Scope, SearchEnd};
+use consensus_lab_engine::lab::checker::{SearchConfig, inject_faults};
+use consensus_lab_engine::scenario::{Fix, play};
+use consensus_lab_sim::timeline::Cursor;
 
 use mc_raft::McRaft;
 use slow::{Found, Slow};
@@ -186,7 +186,7 @@ fn both_searches_find_the_same_in_pocket() {
 
 mod raft {
     use super::*;
-    use consensus_lab::protocol::raft::{Raft};
+    use consensus_lab::protocol::raft::Raft;
 
     fn question(steps: &[(Budget, u8)]) -> Question<Raft> {
         Question { scope: scope(steps), properties: INVARIANTS.to_vec(), ..Question::default() }

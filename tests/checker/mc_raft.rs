@@ -4,9 +4,12 @@
 //! The term bound is a type parameter; the other two are set by the scope. A node's only timer runs exactly while it
 //! may time out.
 
+use consensus_lab::node::{
+    ClusterView, Context, Delay, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, Requirement,
+    fingerprint_of,
+};
 use consensus_lab_check::{Budget, Question, Scope};
-use consensus_lab::node::{ClusterView, Context, Delay, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, Requirement, fingerprint_of};
-use consensus_lab_sim::timeline::{Cursor};
+use consensus_lab_sim::timeline::Cursor;
 use consensus_lab_sim::world::{Action, WorldConfig};
 use serde::{Deserialize, Serialize};
 

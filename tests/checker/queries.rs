@@ -1,9 +1,9 @@
 //! Checker queries other than the shortest counterexample: deep violations, reachability, alternatives and knowledge.
 
-use consensus_lab_check::{Doubt};
-use consensus_lab_engine::lab::checker::{Counterexample, Ending, FrameTime, KnowledgeTable, Query, SearchStatus};
-use crate::built_in::{search_knowledge};
+use crate::built_in::search_knowledge;
 use consensus_lab::scenario::{measure, read};
+use consensus_lab_check::Doubt;
+use consensus_lab_engine::lab::checker::{Counterexample, Ending, FrameTime, KnowledgeTable, Query, SearchStatus};
 
 /// a wins the election, and its first entry is on its way.
 const ELECTED: &str = "protocol raft\nnodes a b c\nspacing 0ms\nnetwork latency=10ms\nrules ladder paper\n\
@@ -107,7 +107,8 @@ fn a_partition_of_datagrams_can_heal() {
 #[ignore = "slow: searches"]
 fn a_run_that_has_failed_already_is_refused() {
     let script = played(first(&raft(&["vote_once"], &[("timers", 2)])).found).script;
-    let refusal = crate::built_in::search(&Query { script, ..Query::default() }).err().map(|diagnostic| diagnostic.message);
+    let refusal =
+        crate::built_in::search(&Query { script, ..Query::default() }).err().map(|diagnostic| diagnostic.message);
     assert_eq!(
         refusal.as_deref(),
         Some("The property election_safety is already violated. Start at an earlier frame.")

@@ -2,13 +2,16 @@
 
 use std::cell::Cell;
 
+use consensus_lab::node::{
+    ClusterView, Context, Delay, Effects, Event, Finding, NodeId, Observation, Property, Protocol, Requirement,
+};
+use consensus_lab::protocol::raft::Raft;
+use consensus_lab::view::Describe;
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model;
 use consensus_lab_check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_engine::lab::checker::{Ending, Query, Search};
-use consensus_lab_api::{model};
-use consensus_lab::node::{ClusterView, Context, Delay, Effects, Event, Finding, NodeId, Observation, Property, Protocol, Requirement};
-use consensus_lab::protocol::raft::{Raft};
-use consensus_lab_sim::timeline::{Cursor};
+use consensus_lab_engine::lab::checker::{Ending, Query};
+use consensus_lab_sim::timeline::Cursor;
 use consensus_lab_sim::world::{Action, WorldConfig};
 
 use super::mc_raft::McRaft;
@@ -40,7 +43,10 @@ fn compare<P: model::Model>(start: &Cursor<P>, question: &Question<P>) -> (Optio
 
 pub fn raft(nodes: &str, rules: &str, steps: &[(Budget, u8)], lines_max: u32) -> (Cursor<Raft>, Question<Raft>) {
     let start = end_of("raft", &format!("nodes {nodes}\nspacing 0ms\nrules ladder paper {rules}\nrun 0ms"));
-    let write = Raft::DESCRIPTION.requests.read_request(&["write", "x=1"], start.world().roster()).expect("the request is valid");
+    let write = Raft::DESCRIPTION
+        .requests
+        .read_request(&["write", "x=1"], start.world().roster())
+        .expect("the request is valid");
     (start, Question { scope: scope(steps), requests: vec![write], lines_max, ..Question::default() })
 }
 

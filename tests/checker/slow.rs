@@ -2,10 +2,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use consensus_lab_check::{Budget, Scope};
-use consensus_lab_api::model::{Model};
 use consensus_lab::node::{Finding, NodeId, fingerprint_of};
-use consensus_lab_sim::timeline::{Cursor};
+use consensus_lab_api::model::Model;
+use consensus_lab_check::{Budget, Scope};
+use consensus_lab_sim::timeline::Cursor;
 use consensus_lab_sim::world::{Action, CrashCause, Status, World};
 
 /// The result of a search.

@@ -2,11 +2,11 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use consensus_lab_check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
-use consensus_lab_engine::lab::checker::{Ending, Query, Search};
 use consensus_lab::node::{Context, Delay, Effects, Event, NodeId, Protocol};
-use consensus_lab_sim::timeline::{Cursor};
-use consensus_lab_sim::world::{Action};
+use consensus_lab_check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
+use consensus_lab_engine::lab::checker::{Ending, Query};
+use consensus_lab_sim::timeline::Cursor;
+use consensus_lab_sim::world::Action;
 
 use super::reductions::{cluster, raft};
 use super::scope;

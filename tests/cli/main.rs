@@ -1,9 +1,9 @@
 //! Runs the command line as a subprocess and checks its output and exit status.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod authoring;
 #[path = "../support/built_in.rs"]
 mod built_in;
-mod authoring;
 mod explanations;
 mod figures;
 mod health;

@@ -1,7 +1,7 @@
 //! Captions, key frames and tables, on the scenarios of all protocols.
 
-use consensus_lab_engine::lab::{Caption, Found, Job};
 use consensus_lab::lab::{Lab, Limits, Progress, Unit};
+use consensus_lab_engine::lab::{Caption, Found, Job};
 
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::{open, read};

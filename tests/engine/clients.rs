@@ -1,10 +1,10 @@
 //! The Clients view agrees with the invariant that a plug-in gets by declaring `linearizable`.
 
-use consensus_lab::{Registry};
-use consensus_lab_engine::lab::{Found, Job};
+use consensus_lab::Registry;
 use consensus_lab::lab::{Limits, open_with};
+use consensus_lab_api::view::ClientCall;
+use consensus_lab_engine::lab::{Found, Job};
 use consensus_lab_plugin::{Interpreter, Loader};
-use consensus_lab_api::view::{ClientCall};
 
 /// A register whose nodes answer only what `say STATUS TEXT` tells them to, to their oldest request.
 const PUPPET: &str = "const keep = (ctx, s, _, request) => void s.open.push(request);

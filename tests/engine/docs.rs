@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use consensus_lab::scenario::{measure};
+use consensus_lab::scenario::measure;
 
 use crate::shipped::read;
 

@@ -1,7 +1,7 @@
 //! Typed cells, message styles and diagrams, as the page gets them.
 
 use consensus_lab::lab::{Lab, Limits, Unit, open};
-use consensus_lab::protocol::{registry};
+use consensus_lab::protocol::registry;
 use consensus_lab::view::{CellKind, Diagram, DiagramBody, Drawing, MessageShape};
 
 use crate::runs::scripts;

@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use consensus_lab::{Registry};
-use consensus_lab_engine::lab::failure_step::{FailureStep};
-use consensus_lab_engine::lab::{Explanation, diagnose_with};
-use consensus_lab::lab::{Lab};
-use consensus_lab_plugin::{Interpreter, Loader};
+use consensus_lab::Registry;
+use consensus_lab::lab::Lab;
 use consensus_lab::scenario::{measure, read_with};
+use consensus_lab_engine::lab::failure_step::FailureStep;
+use consensus_lab_engine::lab::{Explanation, diagnose_with};
+use consensus_lab_plugin::{Interpreter, Loader};
 
 use crate::captions::played;
 use crate::runs::{in_parallel, scripts};

@@ -30,14 +30,13 @@ use std::fs;
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_engine::lab::frame::{contents};
-use consensus_lab_engine::lab::words::{explain};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab_api::node::{Fingerprint};
-use consensus_lab::protocol::{self};
-use consensus_lab::protocol::raft::{Raft};
-use consensus_lab::scenario::{Scenario};
+use consensus_lab::protocol::raft::Raft;
+use consensus_lab::scenario::Scenario;
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Presentation;
+use consensus_lab_api::node::Fingerprint;
+use consensus_lab_engine::lab::frame::contents;
+use consensus_lab_engine::lab::words::explain;
 use consensus_lab_engine::scenario::{envelope_kind, play, write_action};
 use consensus_lab_sim::world::{Step, World};
 

@@ -1,8 +1,8 @@
 //! What the lab says about a cluster's health, and the tables that show it. `health_experiment` tests whether it is true.
 
-use consensus_lab_engine::lab::{Health};
-use consensus_lab::lab::{Lab};
+use consensus_lab::lab::Lab;
 use consensus_lab_api::view::HealthStatus::{Recovering, Split, Unavailable, Working};
+use consensus_lab_engine::lab::Health;
 
 use crate::captions::played;
 use crate::tables::{act, captions, live, run_until};

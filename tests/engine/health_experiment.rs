@@ -11,16 +11,16 @@
 
 use std::collections::BTreeMap;
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_engine::lab::{Health};
-use consensus_lab_engine::lab::frame::{contents};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab_sim::network::{SimRng};
 use consensus_lab::node::{AnswerKind, NodeId};
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Presentation;
+use consensus_lab_api::view::HealthStatus;
+use consensus_lab_engine::lab::Health;
+use consensus_lab_engine::lab::frame::contents;
 use consensus_lab_engine::scenario::{play, read_line};
+use consensus_lab_sim::network::SimRng;
 use consensus_lab_sim::timeline::{Cursor, Position};
-use consensus_lab_api::view::{HealthStatus};
-use consensus_lab_sim::world::{Status};
+use consensus_lab_sim::world::Status;
 
 use crate::captions::played;
 use crate::shipped::read;

@@ -1,9 +1,9 @@
 //! Timers of disabled rules are suspended: an idle network produces no frames, and enabling a rule resumes its timer.
 
-use consensus_lab_sim::network::{Options};
 use consensus_lab::node::{NodeId, RuleSet};
 use consensus_lab::protocol::itchain::{ItChain, Rules, Timer};
-use consensus_lab_sim::schedule::{earliest};
+use consensus_lab_sim::network::Options;
+use consensus_lab_sim::schedule::earliest;
 use consensus_lab_sim::world::{Action, World, WorldConfig};
 
 /// Five connected nodes.

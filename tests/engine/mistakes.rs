@@ -1,9 +1,9 @@
 //! The mistake is a step that the failure depends on, and the heading of its table says what is wrong there.
 
-use consensus_lab::{Registry};
-use consensus_lab_engine::lab::{Explanation};
+use consensus_lab::Registry;
+use consensus_lab::scenario::read_with;
+use consensus_lab_engine::lab::Explanation;
 use consensus_lab_plugin::{Interpreter, Loader};
-use consensus_lab::scenario::{read_with};
 
 use crate::shipped::registry;
 

@@ -1,7 +1,7 @@
 //! The protocols' own sentences say no more than the node, or the property, has established.
 
-use consensus_lab::lab::{Lab};
-use consensus_lab_api::view::{Frame};
+use consensus_lab::lab::Lab;
+use consensus_lab_api::view::Frame;
 
 use crate::captions::played;
 

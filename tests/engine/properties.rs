@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab::{Registry};
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_api::info::{PropertyKind};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab::node::{Finding};
-use consensus_lab_plugin::{Interpreter, Loader, SHIPPED};
+use consensus_lab::Registry;
+use consensus_lab::node::Finding;
+use consensus_lab::scenario::read_with;
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::info::PropertyKind;
+use consensus_lab_api::model::Presentation;
 use consensus_lab_engine::scenario::{measure_fully, play};
-use consensus_lab::scenario::{read_with};
-use consensus_lab_sim::timeline::{Cursor};
+use consensus_lab_plugin::{Interpreter, Loader, SHIPPED};
+use consensus_lab_sim::timeline::Cursor;
 
 use crate::shipped::{read, registry};
 

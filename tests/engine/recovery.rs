@@ -1,9 +1,9 @@
 //! What WaterCraft, it-chain and the sockets promise around a lost host, a crash or a cut link, with default rules.
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_engine::lab::frame::{properties};
 use consensus_lab::scenario::{measure, read};
-use consensus_lab_engine::scenario::{play};
+use consensus_lab_api::erased::Erased;
+use consensus_lab_engine::lab::frame::properties;
+use consensus_lab_engine::scenario::play;
 
 #[track_caller]
 fn assert_holds(script: &str) {

@@ -1,6 +1,6 @@
 //! WaterCraft's register when changes cross each other, or reach more than one host.
 
-use consensus_lab::node::{fingerprint_of};
+use consensus_lab::node::fingerprint_of;
 use consensus_lab::scenario::{measure, read};
 
 const PROMISES: &str = "expect from 0s property no_undone_change\nexpect from 0s property no_lost_key\nexpect property same_register\n\

@@ -2,16 +2,16 @@
 
 use std::cell::Cell;
 
-use consensus_lab_api::erased::{Erased};
 use consensus_lab::lab::{Lab, Limits, open, open_with};
-use consensus_lab_api::model::{Presentation};
 use consensus_lab::node::{Context, Delay, Effects, Event, Protocol};
-use consensus_lab::protocol::raft::{Raft};
-use consensus_lab::protocol::watercraft::{WaterCraft};
+use consensus_lab::protocol::raft::Raft;
+use consensus_lab::protocol::watercraft::WaterCraft;
 use consensus_lab::scenario::{Scenario, measure, read, read_with};
-use consensus_lab_engine::scenario::{play};
 use consensus_lab::view::{Describe, Description};
 use consensus_lab::{Registry, protocol};
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Presentation;
+use consensus_lab_engine::scenario::play;
 use serde::{Deserialize, Serialize};
 
 use crate::runs::scripts;
@@ -42,7 +42,8 @@ fn all_protocols_run_interleaved_on_one_thread() {
         lab.run(Limits { until_ms: u64::MAX, events_max: 1 }).unwrap();
         lab.frame(None)
     };
-    let open_all = || crate::built_in::cards().iter().map(|card| open(&card.script(), Some("1"), false).unwrap()).collect();
+    let open_all =
+        || crate::built_in::cards().iter().map(|card| open(&card.script(), Some("1"), false).unwrap()).collect();
     let (mut alone, mut together): (Vec<_>, Vec<_>) = (open_all(), open_all());
     let expected: Vec<Vec<_>> = alone.iter_mut().map(|lab| (0..60).map(|_| step(lab)).collect()).collect();
     assert_eq!(expected.len(), protocol::MODULES.len());

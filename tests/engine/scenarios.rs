@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab_engine::scenario::{Fix, Verdict, redundant_lines_with};
 use consensus_lab::scenario::{Measured, Scenario, measure};
+use consensus_lab_engine::scenario::{Fix, Verdict, redundant_lines_with};
 
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::{read, registry};

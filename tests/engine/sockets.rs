@@ -1,7 +1,7 @@
 //! The sockets' properties see beyond the nodes' bounded lists, and their deadlines outlast the backoff.
 
+use consensus_lab::scenario::measure;
 use consensus_lab_engine::lab::swarm::{Profile, Swarm};
-use consensus_lab::scenario::{measure};
 
 use crate::properties::assert_violates;
 use crate::shipped::{read, registry};

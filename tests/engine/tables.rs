@@ -1,8 +1,8 @@
 //! The tables of "Over time": they stay put, and carry the labels and columns of their headlines.
 
-use consensus_lab_engine::lab::{Caption, Job};
 use consensus_lab::lab::{Lab, Limits, Progress};
-use consensus_lab_api::view::{HealthStatus};
+use consensus_lab_api::view::HealthStatus;
+use consensus_lab_engine::lab::{Caption, Job};
 
 use crate::captions::played;
 use crate::runs::{in_parallel, scripts};

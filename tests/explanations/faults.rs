@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use consensus_lab::node::NodeId;
 use consensus_lab_api::erased::{Erased, Timer};
-use consensus_lab_sim::network::{NodeFilter};
-use consensus_lab::node::{NodeId};
+use consensus_lab_sim::network::NodeFilter;
 use consensus_lab_sim::world::{Action, CLOCK_NOMINAL, Status, World};
 
 use crate::history::{Frame, History};

@@ -1,12 +1,12 @@
 //! Every frame of a run, kept in full. That is too costly for the lab, and it makes each check a plain query.
 
-use consensus_lab_api::erased::{Erased, Timer, Value};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab_sim::network::{Envelope};
 use consensus_lab::node::{Event, NodeId};
+use consensus_lab::view::Content;
+use consensus_lab_api::erased::{Erased, Timer, Value};
+use consensus_lab_api::model::Presentation;
 use consensus_lab_engine::scenario::{envelope_kind, showing};
+use consensus_lab_sim::network::Envelope;
 use consensus_lab_sim::timeline::{Cursor, PropertyStatus};
-use consensus_lab::view::{Content};
 use consensus_lab_sim::world::{Step, World};
 
 /// A step, and what is so after it.

@@ -1,12 +1,12 @@
 //! Plays a script with the simulator alone, and keeps what the checks need: its frames, actions and assertions.
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_api::info::{ProtocolInfo};
-use consensus_lab::lab::{Lab};
+use consensus_lab::lab::Lab;
+use consensus_lab::scenario::Scenario;
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::info::ProtocolInfo;
+use consensus_lab_api::view::Outcome;
 use consensus_lab_engine::scenario::{Expectation, Judge, Next, ScriptCursor};
-use consensus_lab::scenario::{Scenario};
 use consensus_lab_sim::timeline::{Entry, Timeline};
-use consensus_lab_api::view::{Outcome};
 
 use crate::history::History;
 

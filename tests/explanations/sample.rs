@@ -3,10 +3,10 @@
 use std::env;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use consensus_lab::{Registry};
-use consensus_lab_engine::lab::{Explanation};
+use consensus_lab::Registry;
 use consensus_lab::lab::{Lab, Limits, Progress, open_with};
-use consensus_lab::scenario::{read_with};
+use consensus_lab::scenario::read_with;
+use consensus_lab_engine::lab::Explanation;
 
 use crate::report::{Check, Report, Verdict};
 use crate::run::{Run, SEED};

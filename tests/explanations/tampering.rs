@@ -1,14 +1,16 @@
 //! Tests the audit itself: each test makes a true chain or caption false, in a way that a generator once did, and
 //! expects the finding.
 
-use consensus_lab_api::erased::{Erased};
+use consensus_lab::node::Event as NodeEvent;
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Presentation;
 use consensus_lab_engine::lab::caption_statement::{Event, Fact, Frequency, Source, Statement};
-use consensus_lab_engine::lab::chain_statement::{Act, Aspect, Difference, Line, Needs, Remark, StepFacts, Subject, Variation};
-use consensus_lab_engine::lab::failure_step::{FailureStep};
+use consensus_lab_engine::lab::chain_statement::{
+    Act, Aspect, Difference, Line, Needs, Remark, StepFacts, Subject, Variation,
+};
+use consensus_lab_engine::lab::failure_step::FailureStep;
 use consensus_lab_engine::lab::{Caption, Explanation};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab::node::{Event as NodeEvent};
-use consensus_lab_sim::world::{Action};
+use consensus_lab_sim::world::Action;
 
 use crate::faults::{is_fault, is_repair};
 use crate::history::Frame;

@@ -1,11 +1,11 @@
 //! Plays a [`Variation`] of a run as its documentation defines it, and tells whether it has the run's failure.
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_engine::lab::chain_statement::{Variation};
-use consensus_lab_api::model::{Model};
 use consensus_lab::node::{Context, Finding, NodeId};
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Model;
+use consensus_lab_engine::lab::chain_statement::Variation;
 use consensus_lab_engine::scenario::{Claim, Expectation, Judge, When};
-use consensus_lab_sim::schedule::{earliest};
+use consensus_lab_sim::schedule::earliest;
 use consensus_lab_sim::timeline::{Cursor, FRAMES_MAX};
 use consensus_lab_sim::world::{Action, NodeInput};
 

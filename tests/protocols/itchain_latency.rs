@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab_sim::network::{Options};
 use consensus_lab::node::{NodeId, RuleSet};
 use consensus_lab::protocol::itchain::{Call, ItChain, Params, Request, Rules, State};
-use consensus_lab_itchain::{Seal};
-use consensus_lab_sim::schedule::{earliest};
+use consensus_lab_itchain::Seal;
+use consensus_lab_sim::network::Options;
+use consensus_lab_sim::schedule::earliest;
 use consensus_lab_sim::world::{Action, World, WorldConfig};
 
 /// The time of the transaction, by which all nodes are connected.

@@ -6,12 +6,12 @@ use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab::protocol::{Transport};
+use crate::built_in::read_over;
+use consensus_lab::protocol::Transport;
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Presentation;
+use consensus_lab_api::view::Expected;
 use consensus_lab_engine::scenario::{Played, play, showing};
-use crate::built_in::{read_over};
-use consensus_lab_api::view::{Expected};
 
 /// The final values of these columns, one line per node.
 fn shown(script: &str, transport: Transport, seed: u64, columns: &[&str]) -> String {

@@ -1,10 +1,10 @@
 //! B-19, from Aubin's talk: many clusters start cold, and each elects one leader. Measures and prints how long it
 //! takes.
 
-use consensus_lab_sim::network::{Options};
 use consensus_lab::node::{NodeId, RuleSet};
 use consensus_lab::protocol::raft::{Params, Raft, Role, Rules, State};
-use consensus_lab_sim::schedule::{earliest};
+use consensus_lab_sim::network::Options;
+use consensus_lab_sim::schedule::earliest;
 use consensus_lab_sim::world::{Action, World, WorldConfig};
 
 const RUNS: u64 = 300;

@@ -1,8 +1,8 @@
 //! Property test of arbitrary user actions at arbitrary frames: nothing panics, a rejected action changes nothing, the
 //! shown frames match the run, and the exported script replays it.
 
-use consensus_lab_engine::lab::{Job};
 use consensus_lab::lab::{Lab, Limits, open};
+use consensus_lab_engine::lab::Job;
 use proptest::prelude::*;
 
 const NODES: [&str; 7] = ["b", "c", "d", "e", "a", "f", "nobody"];

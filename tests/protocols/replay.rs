@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab_engine::lab::{Job};
 use consensus_lab::lab::{Lab, Limits, Progress};
-use consensus_lab::protocol::{self, Transport};
+use consensus_lab::protocol::Transport;
+use consensus_lab_engine::lab::Job;
 
 use crate::is_full_tier;
 use crate::runs::{in_parallel, scripts};

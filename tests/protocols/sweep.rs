@@ -1,8 +1,8 @@
 //! A few sweep trials for every protocol and transport; `consensus-lab sweep` runs the full set.
 
-use consensus_lab::protocol::{MODULES};
-use consensus_lab_engine::scenario::{NetworkFault, Trial};
+use consensus_lab::protocol::MODULES;
 use consensus_lab::scenario::{measure, read};
+use consensus_lab_engine::scenario::{NetworkFault, Trial};
 
 #[test]
 #[ignore = "slow: plays many runs"]
@@ -11,7 +11,12 @@ fn every_protocol_converges_after_network_faults() {
         for (turn, weather) in NetworkFault::ALL.into_iter().enumerate() {
             let trial = Trial { module, weather, seed: (place * NetworkFault::ALL.len() + turn) as u64 };
             let measured = trial.measure_with(consensus_lab::protocol::registry()).expect("the script runs");
-            assert!(measured.is_as_declared, "{}\n{}", measured.message, trial.script_with(consensus_lab::protocol::registry()).unwrap_or_default());
+            assert!(
+                measured.is_as_declared,
+                "{}\n{}",
+                measured.message,
+                trial.script_with(consensus_lab::protocol::registry()).unwrap_or_default()
+            );
         }
     }
 }
@@ -35,7 +40,10 @@ fn a_trial_fails_without_the_recovery_rule() {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn the_seed_determines_the_trial() {
-    let script = |seed| Trial { module: &MODULES[0], weather: NetworkFault::LinkCut, seed }.script_with(consensus_lab::protocol::registry());
+    let script = |seed| {
+        Trial { module: &MODULES[0], weather: NetworkFault::LinkCut, seed }
+            .script_with(consensus_lab::protocol::registry())
+    };
     assert_eq!(script(3), script(3));
     assert_ne!(script(3), script(4));
 }

@@ -1,7 +1,9 @@
 //! The engine's functions, called with the built-in protocols.
 #![allow(dead_code, reason = "each test program uses only some of them")]
 
-use consensus_lab::protocol::{registry};
+use std::sync::LazyLock;
+
+use consensus_lab::protocol::registry;
 use consensus_lab_api::module::{ProtocolSummary, Transport};
 use consensus_lab_api::view::SearchStart;
 use consensus_lab_engine::lab::checker::{Alternatives, KnowledgeSearch, Query, Search, search_knowledge_with};
@@ -64,6 +66,7 @@ pub fn openings(module: &str) -> &'static [SearchStart] {
     registry().info(module).map_or(&[], |info| info.search_starts)
 }
 
-pub fn keys() -> Vec<&'static str> {
-    registry().keys().collect()
+pub fn keys() -> &'static [&'static str] {
+    static KEYS: LazyLock<Vec<&str>> = LazyLock::new(|| registry().keys().collect());
+    &KEYS
 }

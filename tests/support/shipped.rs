@@ -3,11 +3,11 @@
 
 use std::sync::{LazyLock, OnceLock};
 
-use consensus_lab::{Registry};
+use consensus_lab::Registry;
 use consensus_lab::lab::{Lab, open_with};
-use consensus_lab_plugin::{Interpreter, Loader, SHIPPED, register_deferred};
 use consensus_lab::protocol::{self, Transport};
 use consensus_lab::scenario::{Diagnostic, Scenario, read_with};
+use consensus_lab_plugin::{Interpreter, Loader, SHIPPED, register_deferred};
 
 /// Each plug-in is loaded once.
 pub fn registry() -> &'static Registry {

@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use consensus_lab::{Registry};
-use consensus_lab_engine::lab::{Found, Host, Job, WorkerCommand};
+use consensus_lab::Registry;
 use consensus_lab::lab::{Lab, Limits, Progress, open_with};
+use consensus_lab_engine::lab::{Found, Host, Job, WorkerCommand};
 
 /// The duration of a run without an end, in virtual milliseconds.
 const WITHOUT_END_MS: f64 = 20_000.0;

@@ -10,12 +10,12 @@ mod slow;
 
 use std::time::Instant;
 
+use consensus_lab::node::Protocol;
+use consensus_lab::protocol::raft::Raft;
+use consensus_lab::scenario::read;
 use consensus_lab_check::{Budget, EventSearch, Question, Reduction, Scope, SearchProgress, Tuning};
-use consensus_lab::node::{Protocol};
-use consensus_lab::protocol::raft::{Raft};
-use consensus_lab_engine::scenario::{play};
-use consensus_lab::scenario::{read};
-use consensus_lab_sim::timeline::{Cursor};
+use consensus_lab_engine::scenario::play;
+use consensus_lab_sim::timeline::Cursor;
 use stateright::{Checker, Model};
 
 const BYTES_PER_STATE_MAX: u64 = 150;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use consensus_lab::node::{NodeId};
+use consensus_lab::node::NodeId;
 use stateright::{Model, Property};
 
 use crate::mc_raft::{Message, Server, receive, request, timeout, violation};

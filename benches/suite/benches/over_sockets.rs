@@ -2,10 +2,10 @@
 //! to 27, 243 and 2,187 nodes whose sockets are already open.
 
 use consensus_lab::node::{Driver, Event, NodeId, ParamSet, Protocol, RuleSet};
-use consensus_lab_sockets as pocket;
 use consensus_lab::protocol::pocket::{Order, Pocket, RulesOf, Socketed};
-use consensus_lab_raft as raft;
 use consensus_lab::protocol::raft::{Command, Raft, Role, Timer};
+use consensus_lab_raft as raft;
+use consensus_lab_sockets as pocket;
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
 
 /// Commands in one measurement.

@@ -2,9 +2,9 @@
 //! node pings every other, so larger networks have more events, but the cost per event should stay nearly constant.
 
 use benches::{cluster, world};
-use consensus_lab::protocol::watercraft::{WaterCraft};
-use consensus_lab_sim::schedule::{earliest};
-use consensus_lab_sim::timeline::{Timeline};
+use consensus_lab::protocol::watercraft::WaterCraft;
+use consensus_lab_sim::schedule::earliest;
+use consensus_lab_sim::timeline::Timeline;
 use consensus_lab_sim::world::{World, WorldConfig};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
 

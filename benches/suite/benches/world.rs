@@ -2,8 +2,8 @@
 //! long timeline. Both should stay nearly constant as the size grows.
 
 use benches::{Ring, world};
-use consensus_lab_sim::schedule::{earliest};
-use consensus_lab_sim::timeline::{Timeline};
+use consensus_lab_sim::schedule::earliest;
+use consensus_lab_sim::timeline::Timeline;
 use consensus_lab_sim::world::{Action, World, WorldConfig};
 use criterion::{BatchSize, BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
 

@@ -3,10 +3,10 @@
 use std::collections::VecDeque;
 
 use consensus_lab::node::{Connection, NodeId, Roster};
-use consensus_lab_sockets::params::{Params};
-use consensus_lab_sockets::rules::{Rules};
+use consensus_lab_sockets::params::Params;
+use consensus_lab_sockets::rules::Rules;
 use consensus_lab_sockets::socket::{Env, Kind, Outgoing, Output, Socket, SocketId, SocketState};
-use consensus_lab_sockets::wire::{Wire};
+use consensus_lab_sockets::wire::Wire;
 
 /// The indices of the two ends.
 const WRITER: usize = 0;

@@ -103,7 +103,6 @@ erased_value! {
 
 impl Memory {
     /// The typed value, if it is one of this protocol and type.
-    #[doc(hidden)]
     pub fn typed<P: Describe, T: Data>(&self) -> Option<&T> {
         (&*self.0 as &dyn Any).downcast_ref::<Slot<P, T>>().map(|slot| &slot.0)
     }

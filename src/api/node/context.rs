@@ -47,23 +47,18 @@ pub struct Context<P: Model> {
     /// include it, where a real node would use a random boot id. It is not meant for detecting the loss.
     pub disk_generation: u32,
     /// The time of the step in milliseconds and the seed of the run, if the protocol `reads_clock`.
-    #[doc(hidden)]
     pub clock: Option<(u64, u64)>,
     /// What the node's own clock shows at that time.
-    #[doc(hidden)]
     pub local_clock: LocalClock,
     /// In real time, the id of the request that the step handles.
-    #[doc(hidden)]
     #[serde(skip)]
     pub request_id: RequestId,
     /// Whether messages may carry request ids. Those of a wrapped protocol may not, because the wrapper encodes them.
-    #[doc(hidden)]
     #[serde(skip)]
     pub may_send_ids: bool,
 }
 
 /// A node's own clock. It starts at 0 with the run, keeps going through a crash, and may be fast or slow.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LocalClock {
     /// The virtual time at which its rate last changed, and its reading then in nanoseconds.
@@ -75,6 +70,7 @@ pub struct LocalClock {
 
 impl LocalClock {
     const NS_PER_MS: u32 = 1_000_000;
+    /// A clock that shows the simulator's time.
     pub const EXACT: Self = Self { since_ms: 0, reading_ns: 0, rate: Self::NS_PER_MS };
 
     /// What it shows at a virtual time, in milliseconds.
@@ -149,7 +145,6 @@ impl<P: Model> Context<P> {
     }
 
     /// Sets the time, if the protocol reads it.
-    #[doc(hidden)]
     #[must_use]
     pub fn at(self, now_ms: u64) -> Self {
         Self { clock: self.clock.map(|(_, seed)| (now_ms, seed)), ..self }

@@ -228,7 +228,6 @@ impl<P: Model> Effects<P> {
     }
 
     /// Answers a request that an earlier step has received with this id.
-    #[doc(hidden)]
     pub fn reply_to(&mut self, id: RequestId, request: P::Request, answer: Answer) {
         self.0.push(Effect::Reply { request, answer, id: Ignored(id) });
     }

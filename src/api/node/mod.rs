@@ -28,7 +28,6 @@ use serde::{Deserialize, Serialize};
 use crate::model::Model;
 
 pub use buggify::Buggify;
-#[doc(hidden)]
 pub use context::LocalClock;
 pub use context::{Context, NAME_CHARS_MAX, NODES_MAX, Roster, RosterError};
 pub use driver::Driver;
@@ -41,7 +40,6 @@ pub use params::{
 pub use property::{
     ClusterView, Finding, Groups, Importance, KeyFields, Observation, Property, Requirement, Sometimes,
 };
-#[doc(hidden)]
 pub use request_id::{Ignored, RequestId};
 pub use rules::{
     RULES_MAX, RuleGroup, RuleInfo, RulePreset, RuleSet, groups_are_known, presets_are_known, rule_bits, rules_of_bits,
@@ -192,7 +190,6 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
     /// If a liveness property waits for many items, such as broadcasts: an id of the oldest, given why it does not hold.
     /// The deadline restarts with each item, since under load one is always on its way. Its
     /// [allowance](Self::size_allowance_ms) is for retries, and lapses once the cluster is idle.
-    #[doc(hidden)]
     fn awaited(_why: &Self::Note) -> Option<u64> {
         None
     }
@@ -204,26 +201,22 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
     }
 
     /// Whether the observer sees a state only once the node's writes up to it are durable.
-    #[doc(hidden)]
     fn observes_durable(_rules: &Self::Rules) -> bool {
         false
     }
 
     /// Whether its nodes are programs with timers of their own, which get a [`Context::clock`].
-    #[doc(hidden)]
     fn reads_clock(_rules: &Self::Rules) -> bool {
         false
     }
 
     /// The part that the node with this name plays, if the protocol has parts.
-    #[doc(hidden)]
     fn part_of(_params: &Self::Params, _name: &str) -> Option<&'static crate::system_model::Part> {
         None
     }
 
     /// For a node that reads the clock: by how much its timer is extended instead of firing, after this many extensions.
     /// A program that only polls then costs no frame.
-    #[doc(hidden)]
     fn quiet_ms(_state: &Self::State, _extensions: u32) -> Option<u32> {
         None
     }
@@ -251,13 +244,11 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
 
     /// The fields by which random walks compare nodes, to recognise a new kind of cluster. Each has a size, and a text
     /// that grows only at its end while the field is appended to. The text of a role or a phase is in double quotes.
-    #[doc(hidden)]
     fn outline(_state: &Self::State) -> Vec<(u64, &str)> {
         Vec::new()
     }
 
     /// What a cluster of this size adds to the timeout of the property with this index, in milliseconds.
-    #[doc(hidden)]
     fn size_allowance_ms(_rules: &Self::Rules, _params: &Self::Params, _property: usize, _nodes: usize) -> u64 {
         0
     }

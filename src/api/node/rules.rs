@@ -79,7 +79,6 @@ pub trait RuleSet: Data + Default {
     }
 
     /// The unused cards of a protocol that is [loaded at run time](crate::loaded).
-    #[doc(hidden)]
     fn gap(&self) -> crate::loaded::Gap {
         crate::loaded::Gap::default()
     }

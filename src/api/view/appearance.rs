@@ -91,10 +91,8 @@ pub struct Appearance {
     /// The number of past frames that are replayed to collect notes and delivered messages for the diagrams.
     pub history_frames: u16,
     /// The ids of the columns that a table of Over time has besides those of its headline, the most important first.
-    #[doc(hidden)]
     pub table_columns: Vec<&'static str>,
     /// The id of the column that names the node through which a node's traffic goes.
-    #[doc(hidden)]
     pub hub_column: Option<&'static str>,
 }
 

@@ -16,6 +16,5 @@ pub enum Domain {
     /// Values of the form `NODE:VALUE`. If the list is not empty, `VALUE` up to its first colon is in it.
     PerNode(&'static [&'static str]),
     /// Values of the form `KEY=VALUE`.
-    #[doc(hidden)]
     Pairs,
 }

@@ -67,7 +67,6 @@ pub struct Scheduled {
 /// Lists the scheduled events. Most assessments do not need them.
 pub type InFlight<'a> = &'a dyn Fn() -> Scheduled;
 
-#[doc(hidden)]
 impl<'a, P: Model> ClusterView<'a, P> {
     /// The nodes that run and are not paused.
     pub fn active(&self) -> impl Iterator<Item = (NodeId, &'a P::State)> {

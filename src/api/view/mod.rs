@@ -36,18 +36,13 @@ pub use frame::{
     Frame, Grid, GridNode, GridPair, ItemInfo, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell,
     Outcome, Param, Preset, PropertyStanding, Reason, Row, Rule, Setup, SheetInfo, StoryLine, Timer, VerdictInfo,
 };
-#[doc(hidden)]
 pub use health::{Assessment, HealthStatus, InFlight, Scheduled};
-#[doc(hidden)]
 pub use phrase::Missed;
 pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
-#[doc(hidden)]
 pub use request::{Evidence, Receipt, RequestInfo};
 pub use role::RoleInfo;
-#[doc(hidden)]
 pub use runtime::{Obstacle, PeerDiscovery, RealTime, Recovery, RuntimeTraits, TextLimit};
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
-#[doc(hidden)]
 pub use tolerance::{Churn, Down, Members, Reconfiguration, Tolerance};
 pub use verbs::Tense;
 pub use warning::{RoundTrips, Warning};

@@ -29,34 +29,26 @@ pub struct Phrase {
     /// Whether it happened before the other notes of its step, regardless of its position among them.
     pub is_trigger: bool,
     /// The ids of the columns that show the event, the most important first.
-    #[doc(hidden)]
     pub columns: Vec<&'static str>,
     /// Limits the importance of its note in captions and tables. Key frames do not depend on it.
-    #[doc(hidden)]
     pub importance_max: Importance,
     /// Whether its table has to show its own step, because the next one may leave no sign of it.
-    #[doc(hidden)]
     pub is_fleeting: bool,
     /// The template for captions, or empty. It has fewer technical details than the sentence of a single step.
-    #[doc(hidden)]
     pub plain: &'static str,
     /// The kinds of the node's own notes of which the latest has led to this one. Otherwise the step's input has.
-    #[doc(hidden)]
     pub follows: &'static [&'static str],
     /// Whose silence it reacts to.
-    #[doc(hidden)]
     pub missed: Missed,
     /// Whether a caption passes over it on the way from an event to its causes.
-    #[doc(hidden)]
     pub is_aside: bool,
     /// The name of the fault that it reveals, or empty.
-    #[doc(hidden)]
     pub fault: &'static str,
 }
 
 /// The nodes that a node has not heard from. A caption says which of them were down or cut off.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum Missed {
     Nobody,
     /// Its leader before the step.
@@ -220,21 +212,21 @@ impl Phrase {
         self
     }
 
-    #[doc(hidden)]
+    /// Sets [`importance_max`](Self::importance_max).
     #[must_use]
     pub fn at_most(mut self, importance: Importance) -> Self {
         self.importance_max = importance;
         self
     }
 
-    #[doc(hidden)]
+    /// Sets [`is_fleeting`](Self::is_fleeting).
     #[must_use]
     pub fn fleeting(mut self) -> Self {
         self.is_fleeting = true;
         self
     }
 
-    #[doc(hidden)]
+    /// Sets the template for captions, [`plain`](Self::plain).
     #[must_use]
     #[inline(never)]
     pub fn plainly(mut self, template: &'static str) -> Self {
@@ -242,7 +234,7 @@ impl Phrase {
         self
     }
 
-    #[doc(hidden)]
+    /// Sets the kinds of notes that it [`follows`](Self::follows).
     #[must_use]
     #[inline(never)]
     pub fn after(mut self, kinds: &'static [&'static str]) -> Self {
@@ -250,7 +242,7 @@ impl Phrase {
         self
     }
 
-    #[doc(hidden)]
+    /// Sets whose silence it reacts to.
     #[must_use]
     #[inline(never)]
     pub fn missing(mut self, missed: Missed) -> Self {
@@ -258,7 +250,7 @@ impl Phrase {
         self
     }
 
-    #[doc(hidden)]
+    /// Sets [`is_aside`](Self::is_aside).
     #[must_use]
     #[inline(never)]
     pub fn aside(mut self) -> Self {
@@ -266,7 +258,7 @@ impl Phrase {
         self
     }
 
-    #[doc(hidden)]
+    /// Sets the name of the fault that it reveals.
     #[must_use]
     #[inline(never)]
     pub fn revealing(mut self, fault: &'static str) -> Self {
@@ -274,7 +266,7 @@ impl Phrase {
         self
     }
 
-    #[doc(hidden)]
+    /// The same phrase with its template for captions, if it has one.
     #[must_use]
     #[inline(never)]
     pub fn for_caption(mut self) -> Self {

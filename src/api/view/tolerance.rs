@@ -3,9 +3,9 @@
 use super::Proof;
 
 /// How many nodes of a cluster may be down while it still serves requests.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum Down {
     None,
     /// Fewer than a third.
@@ -29,7 +29,6 @@ impl Down {
 }
 
 /// A promise to serve requests again after faults, on any network for which the protocol gives no warning.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub struct Tolerance {
     /// The nodes that may stay down for good.
@@ -49,8 +48,8 @@ pub struct Tolerance {
 }
 
 /// A promise to serve requests after peers have joined and left for good.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Churn {
     pub members: Members,
     /// The request that connects `{node}` to the network of `{other}`; `None` if networks cannot be joined.
@@ -60,8 +59,8 @@ pub struct Churn {
 }
 
 /// Who decides which nodes count towards a quorum.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub enum Members {
     /// There are no quorums.
     Uncounted,
@@ -80,8 +79,8 @@ impl Churn {
 }
 
 /// The membership changes that some random runs add to their faults, as templates of a workload.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Reconfiguration {
     pub changes: &'static [&'static str],
     /// The lines that make all `{nodes}` members after the last fault.

@@ -11,13 +11,10 @@ pub struct RoundTrips {
     network_ms: Vec<u64>,
     durable_ms: Vec<u64>,
     /// How many more nodes have left the cluster.
-    #[doc(hidden)]
     pub departed: usize,
     /// The longest time that a dial takes to reach a peer.
-    #[doc(hidden)]
     pub connect_ms: u64,
     /// Over sockets, how long each dial to the slowest peer takes. All but the last time out, and lose their messages.
-    #[doc(hidden)]
     pub dials_ms: Vec<u64>,
 }
 
@@ -89,7 +86,6 @@ pub enum Warning {
     /// It cannot work with its [slowest](RoundTrips::slowest) peer. This is reported even for a single link.
     Link(String),
     /// Like [`Link`](Self::Link), but the request of the protocol's proof is not affected.
-    #[doc(hidden)]
     OtherRequests(String),
 }
 

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use consensus_lab_plugin::limits::{MEMORY_BYTES_MAX};
+use consensus_lab_plugin::limits::MEMORY_BYTES_MAX;
 use consensus_lab_plugin::{Compiled, Instance, Runtime};
 use wasmtime::{Config, Engine, Memory, Module, Store, Trap, Val};
 

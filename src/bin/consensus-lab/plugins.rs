@@ -8,11 +8,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::{env, fs};
 
-use consensus_lab::{Registry};
+use consensus_lab::Registry;
 use consensus_lab_cli::{Plugins, bundle};
 #[cfg(not(any(target_os = "wasi", all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))))]
-use consensus_lab_plugin::{Interpreter as Engine};
-use consensus_lab_plugin::limits::{MODULE_BYTES_MAX};
+use consensus_lab_plugin::Interpreter as Engine;
+use consensus_lab_plugin::limits::MODULE_BYTES_MAX;
 use consensus_lab_plugin::{Failure, Loader, Plugin, Runtime, SHIPPED, STARTER, register_deferred};
 
 #[cfg(target_os = "wasi")]

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use std::{process, thread};
 
-use consensus_lab_plugin::{running_calls};
+use consensus_lab_plugin::running_calls;
 
 /// Counted in naps and not by the clock, so that a suspended process is not taken for a hung one.
 const SECONDS_MAX: u32 = 20;

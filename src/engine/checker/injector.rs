@@ -32,7 +32,6 @@ pub trait FaultInjector {
     fn finds(&self) -> &Findings;
 
     /// The faults that it has injected so far.
-    #[doc(hidden)]
     fn injected(&self) -> FaultSet {
         FaultSet::NONE
     }

@@ -10,7 +10,6 @@ use crate::system_model::FaultSet;
 use crate::timed::{Schedule, Tally, reach::Reach, runner::Violation};
 
 /// What a lane has done so far.
-#[doc(hidden)]
 #[derive(Default, Serialize, Deserialize)]
 pub struct LaneReport {
     pub(super) moves: u64,

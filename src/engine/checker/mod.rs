@@ -43,5 +43,4 @@ pub use report::{Bounds, Injection, Report, Sampling, StartState};
 pub use search::Search;
 pub use searcher::{Searcher, search};
 pub use status::{Ending, SearchStatus};
-#[doc(hidden)]
 pub use {lanes::LaneReport, report::WideWalks, searcher::outcome_of};

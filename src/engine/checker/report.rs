@@ -30,10 +30,8 @@ pub struct Report {
     /// The result in one or two sentences.
     pub summary: String,
     /// `held` within the bounds, `violated` or `undecided`.
-    #[doc(hidden)]
     pub outcome: Verdict,
     /// A stall that is no violation.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", ts(optional))]
     pub warning: Option<StallWarning>,
@@ -44,7 +42,6 @@ pub struct Report {
     /// Further rule switches that the search chose and the counterexample needs, such as `-redial`.
     pub other_rules: Vec<String>,
     /// The parameters and network options that the counterexample needs, such as `spread=0s`.
-    #[doc(hidden)]
     pub settings: Vec<String>,
     /// The exhaustive search, if the result rests on it.
     pub bounds: Option<Bounds>,
@@ -55,12 +52,10 @@ pub struct Report {
     /// Without a counterexample, the kinds of faults that no strategy has tried, by their words in scripts.
     pub untried: Vec<&'static str>,
     /// The index of the detail about a violation that also occurs with the rules restored.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", ts(optional))]
     pub unrelated_detail: Option<usize>,
     /// The random walks beyond the bounds, if the result rests on them.
-    #[doc(hidden)]
     #[serde(skip)]
     pub wide_walks: Option<WideWalks>,
 }
@@ -179,7 +174,6 @@ pub struct Sampling {
     /// How many runs were played.
     pub runs: u64,
     /// How they have ended.
-    #[doc(hidden)]
     pub outcomes: Tally,
     /// How many runs are kept for later ones to continue, because the rule under test has an effect in them.
     pub start_states: usize,

@@ -192,7 +192,6 @@ impl Search {
     }
 
     /// Lifts the default limits of a plug-in's random strategies, for a caller that has a time limit.
-    #[doc(hidden)]
     pub fn use_all_time(&mut self) {
         if self.has_lanes() {
             for strategy in &mut self.random {
@@ -203,27 +202,23 @@ impl Search {
     }
 
     /// Leaves out the systematic strategy.
-    #[doc(hidden)]
     pub fn sample_only(&mut self) {
         self.controls.take_if(|controls| controls.summary.is_none());
         self.systematic.stop();
     }
 
     /// Whether further searches for the same query can help it as lanes, each on a core of its own.
-    #[doc(hidden)]
     pub fn has_lanes(&self) -> bool {
         self.info().loaded.is_some() && self.query.is_unbounded() && !self.random.is_empty()
     }
 
     /// Makes this a lane of another search, numbered from 1. Call it after `set_seed` and before the first `advance`.
-    #[doc(hidden)]
     pub fn set_lane(&mut self, lane: usize) {
         self.sample_only();
         self.set_seed(self.seed ^ (lane as u64) << 56);
     }
 
     /// What a lane has done so far, for [`merge_lane`](Self::merge_lane).
-    #[doc(hidden)]
     pub fn lane_report(&self) -> LaneReport {
         let mut report = LaneReport {
             tried: self.tried(),
@@ -239,7 +234,6 @@ impl Search {
     }
 
     /// Takes a lane's latest report. Its counterexample is replayed here before it counts.
-    #[doc(hidden)]
     pub fn merge_lane(&mut self, lane: usize, report: LaneReport) {
         self.lanes.insert(lane, report);
     }
@@ -276,13 +270,11 @@ impl Search {
     }
 
     /// The first of [`warnings`](Self::warnings).
-    #[doc(hidden)]
     pub fn warning(&self) -> Option<&StallWarning> {
         self.warnings().next()
     }
 
     /// A failure that needs a repeated value, and the first stall that is no violation.
-    #[doc(hidden)]
     pub fn warnings(&self) -> impl Iterator<Item = &StallWarning> {
         self.repeats_warning().into_iter().chain(self.stall_warning())
     }
@@ -367,7 +359,6 @@ impl Search {
     }
 
     /// What all strategies have reached together, and what they have not.
-    #[doc(hidden)]
     pub fn reach(&self) -> (Reach, Vec<Gap>) {
         let mut all = Reach::default();
         self.records().for_each(|record| all.add(&record.reach));

@@ -34,7 +34,6 @@ pub trait Searcher {
     fn walk(&mut self, moves_max: u64) -> u64;
 
     /// Has no effect.
-    #[doc(hidden)]
     fn expect_walks(&mut self, _moves_max: u64) {}
 
     /// The requests that clients send, in this order.
@@ -55,25 +54,21 @@ pub trait Searcher {
     }
 
     /// Why a complete search within the bounds proves nothing, if that is so.
-    #[doc(hidden)]
     fn vacuity(&self) -> Option<String> {
         None
     }
 
     /// The goals that its states have reached, and those that they have missed.
-    #[doc(hidden)]
     fn sample(&self) -> Sample {
         Sample::default()
     }
 
     /// The faults that its steps so far stand for.
-    #[doc(hidden)]
     fn tried(&self) -> FaultSet {
         FaultSet::NONE
     }
 
     /// The faults that the protocol's model excludes.
-    #[doc(hidden)]
     fn excluded(&self) -> FaultSet {
         FaultSet::NONE
     }
@@ -135,7 +130,6 @@ pub(super) fn search_from(
 }
 
 /// Whether a search has ended as a script expects. Without an expectation, that is without a counterexample.
-#[doc(hidden)]
 pub fn outcome_of(searcher: &dyn Searcher, expected: Option<Shortest>) -> Outcome {
     let found = searcher.finds().found.as_ref().map(|found| found.lines.len() as u32);
     let expected = if let Some(Shortest::Lines(steps)) = expected { Some(steps) } else { None };

@@ -102,10 +102,8 @@ pub struct Explanation {
     /// The ids of the rules that prevent the failure when they are switched.
     pub rules: Vec<&'static str>,
     /// The parameters and network options that it needs as well, such as `spread=0s`.
-    #[doc(hidden)]
     pub settings: Vec<String>,
     /// The same in sentences. Empty if there are none.
-    #[doc(hidden)]
     pub settings_summary: String,
     /// The names of the nodes that the chain is about, the most important first.
     pub nodes: Vec<String>,
@@ -114,37 +112,28 @@ pub struct Explanation {
     /// The frames of all steps that the failure needs, of its events, and of the steps that sent their messages.
     pub frames: Vec<usize>,
     /// The steps that the failure needs, in order. The chain is drawn from them.
-    #[doc(hidden)]
     pub steps: Vec<FailureStep>,
     /// How those steps were chosen.
-    #[doc(hidden)]
     pub steps_kind: StepsKind,
     /// What the property reads and what the steps are, in sentences. Empty if there are no steps.
-    #[doc(hidden)]
     pub steps_summary: String,
     /// The columns that the property reads, as far as they are known.
-    #[doc(hidden)]
     pub reads: Vec<ColumnRead>,
     /// The requests without which the property would not fail, if an answer is among its witnesses.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", ts(optional))]
     pub requests: Option<Vec<RequestWitness>>,
     /// Whether the requirement only names the property, which the headline does too.
-    #[doc(hidden)]
     #[serde(skip)]
     pub is_requirement_implied: bool,
     /// The frame of the step at which a stuck plug-in has dropped its work, if a rerun has established one.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", ts(optional))]
     pub dropped_frame: Option<usize>,
     /// What its sentences claim.
-    #[doc(hidden)]
     #[serde(skip)]
     pub statements: Statements,
     /// The last frame of a counterexample's start state, after which [`place`](Self::place) counts steps; otherwise 0.
-    #[doc(hidden)]
     #[serde(skip)]
     pub start_frame: usize,
 }
@@ -172,7 +161,6 @@ pub struct ChainEvent {
 }
 
 /// A request, or its answer, that a failure needs.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -207,7 +195,6 @@ impl Explanation {
     }
 
     /// The place of a row: its number as on the page, and its time unless time stands still.
-    #[doc(hidden)]
     pub fn place_of_step(&self, step: &FailureStep) -> String {
         let number = match step.frame.saturating_sub(self.start_frame) {
             0 => "before".to_owned(),
@@ -293,7 +280,6 @@ impl Explainer {
     }
 
     /// The same for serialization. A module that computes no chain then needs no code to write one.
-    #[doc(hidden)]
     pub fn summary_to_serialize(&self) -> impl Serialize {
         #[derive(Default, Serialize)]
         #[serde(rename_all = "camelCase")]

@@ -32,7 +32,6 @@ mod text;
 mod tokens;
 mod words;
 
-#[doc(hidden)]
 pub use cards::{CardBody, Cards, Section};
 pub use snapshot::Snapshot;
 pub use svg::{Drawing, Style};

@@ -8,8 +8,8 @@ use crate::node::{Finding, NodeId, ParamInfo, ParamSet, start};
 use crate::scenario::{EachNode, showing, showing_as};
 use crate::timeline::PropertyStatus;
 use crate::view::{
-    Cell, Change, ColumnInfo, Content, CutLink, Describe, Grid, GridNode, GridPair, MomentCell, Pair, Param,
-    PropertyStanding, Row, Timer,
+    Cell, Change, ColumnInfo, Content, CutLink, Grid, GridNode, GridPair, MomentCell, Pair, Param, PropertyStanding,
+    Row, Timer,
 };
 use crate::world::{Machine, Status, World};
 
@@ -154,11 +154,6 @@ fn timers<P: Presentation>(world: &World<P>, node: NodeId) -> Vec<Timer> {
         .collect();
     sort_by_key(&mut timers, |(left_ms, _)| *left_ms);
     timers.into_iter().map(|(_, timer)| timer).collect()
-}
-
-/// The changes between two frames per node, for the "Over time" view.
-pub fn changes<P: Describe>(rows: &[Row]) -> Vec<MomentCell> {
-    changes_in(&ProtocolInfo::of::<P>(), rows)
 }
 
 pub(super) fn changes_in(info: &ProtocolInfo, rows: &[Row]) -> Vec<MomentCell> {

@@ -30,7 +30,6 @@ pub struct MarkLabel {
     /// Whether it is a failure only because an assertion of the script fails.
     pub is_assertion: bool,
     /// Whether an assertion about a mechanism fails here, before a graver failure.
-    #[doc(hidden)]
     pub is_turning_point: bool,
     /// The earlier actions of the same moment, such as the other cuts of a partition.
     pub earlier: Vec<Mark>,

@@ -6,7 +6,7 @@ use crate::collections::SortedMap;
 use crate::model::Presentation;
 use crate::node::NodeId;
 use crate::scenario::{showing, showing_as};
-use crate::view::{Describe, ListedNode, ListedRow, Listing, NodeView, Sheet, SheetRow, SheetRows};
+use crate::view::{ListedNode, ListedRow, Listing, NodeView, SheetRow, SheetRows};
 use crate::world::{Machine, World};
 
 /// The maximum number of rows in a listing, chosen so that it can be redrawn while the slider is dragged. The nodes
@@ -20,12 +20,6 @@ pub struct Filled {
     rows: SortedMap<NodeId, SheetRows>,
     /// The row limit per node.
     share: usize,
-}
-
-/// Collects the rows of all nodes, or of `only` one. `like` is the result that this will be diffed against; its row
-/// limit is reused.
-pub fn fill<P: Describe>(world: &World<P>, sheet: &Sheet<P>, only: Option<NodeId>, like: Option<&Filled>) -> Filled {
-    fill_by(world, (sheet.is_durable, sheet.rows), only, like)
 }
 
 /// As [`fill`], for the sheet with this index.
@@ -84,11 +78,6 @@ fn rows_of<P: Presentation>(
         showing.iter().for_each(|showing| add_rows(showing, &mut rows));
     }
     rows
-}
-
-/// The listing: `now` compared with `was`.
-pub fn listing<P: Describe>(sheet: &Sheet<P>, now: (usize, &Filled), was: (usize, &Filled)) -> Listing {
-    compare(sheet.id, now, was)
 }
 
 /// As [`listing`], for the sheet with this id.

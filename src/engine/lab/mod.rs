@@ -6,7 +6,6 @@ pub(crate) mod actions;
 mod active_faults;
 mod branch_progress;
 pub(crate) mod caption;
-#[doc(hidden)]
 pub mod card;
 mod clients;
 mod difference;
@@ -49,36 +48,25 @@ use crate::scenario::real_time;
 use crate::view::{Appearance, Diagram, MessageStyle, RowDrawings};
 use crate::view::{Choice, EnvelopeInfo, Frame, Grid, KeyMoment, LabStatus, Listing, Mark, Setup, StoryLine};
 
-#[doc(hidden)]
 pub use crate::check::shrink;
-#[doc(hidden)]
 pub use crate::explanation::RequestWitness;
-#[doc(hidden)]
 pub use crate::explanation::statement as chain_statement;
-#[doc(hidden)]
 pub use crate::explanation::step as failure_step;
-#[doc(hidden)]
 pub use crate::explanation::{ChainEvent, Explainer, Explanation, FailureTable};
 pub use crate::remote::{BATCH_BYTES_MAX, Host, RemoteError};
 pub use crate::scenario::{Completion, Diagnostic, complete_with};
 pub use caption::Caption;
-#[doc(hidden)]
 pub use caption::Highlight;
-#[doc(hidden)]
 pub use caption::statement as caption_statement;
-#[doc(hidden)]
 pub use health::{Health, Remedy};
 pub use job::{Difference, Found, Job};
 pub use key_frames::MarkLabel;
 pub use moment::Moment;
 pub use query::{HITS_MAX, Hit};
 pub use remote_calls::WorkerCommand;
-#[doc(hidden)]
 pub use requests::{RequestState, ShownRequest, ShownRequests};
 pub use session::{Limits, Progress};
-#[doc(hidden)]
 pub use table_lint::{check_stories, spare_lines_of_tables, table_warnings};
-#[doc(hidden)]
 pub use written::{WrittenTable, written_tables};
 
 /// The checker without type parameters: a search for a counterexample, the alternatives at a frame, or what nodes know.
@@ -128,7 +116,6 @@ pub trait Lab {
     }
 
     /// Whether the protocol claims to tolerate the faults of this word of a `chaos` line.
-    #[doc(hidden)]
     fn tolerates(&self, _word: &str) -> bool {
         true
     }
@@ -181,57 +168,48 @@ pub trait Lab {
     }
 
     /// The tables that the script writes for its own run. Each call plays that run.
-    #[doc(hidden)]
     fn written_tables(&self) -> Result<Vec<WrittenTable>, Diagnostic> {
         Ok(Vec::new())
     }
 
     /// How the cluster is at a frame of the current branch, if its protocol says so.
-    #[doc(hidden)]
     fn health(&self, _frame: usize) -> Option<Health> {
         None
     }
 
     /// What has become of the clients' requests at a frame of the current branch, compared with frame `since`. `None` if
     /// the branch has no request.
-    #[doc(hidden)]
     fn requests(&self, _since: usize, _frame: usize) -> Option<ShownRequests> {
         None
     }
 
     /// Whether a frame of the current branch is a failure only because an assertion of the script fails.
-    #[doc(hidden)]
     fn is_assertion_failure(&self, _frame: usize) -> bool {
         false
     }
 
     /// Whether an assertion about a mechanism fails at a frame of the current branch, before a graver failure.
-    #[doc(hidden)]
     fn is_turning_point(&self, _frame: usize) -> bool {
         false
     }
 
     /// The frame of the failure that the current branch is about.
-    #[doc(hidden)]
     fn main_failure(&self) -> Option<usize> {
         self.marks(0).iter().find(|mark| mark.kind == "failure").map(|mark| mark.frame)
     }
 
     /// Starts to explain the latest failure at or before `frame`, or else the main one. `None` if nothing fails, or if
     /// the run cannot be played again.
-    #[doc(hidden)]
     fn explainer(&self, _frame: usize) -> Option<Explainer> {
         None
     }
 
     /// Starts to write a row for each of these frames, which are sorted. The run need not fail.
-    #[doc(hidden)]
     fn row_writer(&self, _frames: Vec<usize>) -> Option<Explainer> {
         None
     }
 
     /// What each `expect` line of the script requires, as a sentence.
-    #[doc(hidden)]
     fn requirements(&self) -> Vec<String> {
         Vec::new()
     }
@@ -343,7 +321,6 @@ pub trait Lab {
     }
 
     /// The current frame's table alone. A whole frame also needs the one before it, and going back is a replay.
-    #[doc(hidden)]
     fn bare_table(&mut self) -> stored::BareTable {
         let Frame { frame, time_ms, rows, .. } = self.frame(None);
         stored::BareTable { frame, time_ms: time_ms as u64, rows }
@@ -355,7 +332,6 @@ pub trait Lab {
     }
 
     /// What a [view fingerprint](stored::view_fingerprints) covers in place of the text of a cell with these values.
-    #[doc(hidden)]
     fn stored_text(&self, _column: usize, _values: &[String]) -> Option<String> {
         None
     }
@@ -398,12 +374,6 @@ pub trait Lab {
         Err(Diagnostic::plain(READ_ONLY))
     }
 
-    /// The former name of [`enqueue`](Self::enqueue).
-    #[doc(hidden)]
-    fn wish(&mut self, line: &str, at_ms: Option<u64>) -> Result<(), Diagnostic> {
-        self.enqueue(line, at_ms)
-    }
-
     /// The number of events that the last `run` processed.
     fn taken(&self) -> usize {
         0
@@ -412,31 +382,26 @@ pub trait Lab {
     // ---- Following a real-time cluster (optional) ----
 
     /// Appends a line to the script's recording, for [`run`](Self::run) to follow.
-    #[doc(hidden)]
     fn record(&mut self, _line: &str) -> Result<(), Diagnostic> {
         Err(Diagnostic::plain(READ_ONLY))
     }
 
     /// Whether the current frame is one that a real-time cluster has recorded.
-    #[doc(hidden)]
     fn is_recorded(&self) -> bool {
         false
     }
 
     /// Checks an action line at the current frame, and returns its canonical form, with names in place of roles.
-    #[doc(hidden)]
     fn resolve(&self, _line: &str) -> Result<String, Diagnostic> {
         Err(Diagnostic::plain(READ_ONLY))
     }
 
     /// How the run's script plays in real time, with the user's changes up to the current frame.
-    #[doc(hidden)]
     fn real_time_plan(&self) -> Result<real_time::Plan, Diagnostic> {
         Err(Diagnostic::plain(READ_ONLY))
     }
 
     /// Reads an action line for a real-time cluster. With `nth`, it is that turn of a repeated request.
-    #[doc(hidden)]
     fn real_time_order(&self, _line: &str, _nth: Option<u32>) -> Result<real_time::Order, Diagnostic> {
         Err(Diagnostic::plain(READ_ONLY))
     }
@@ -454,12 +419,6 @@ pub trait Lab {
     /// Takes the pending commands for the workers. Each is returned once.
     fn take_commands(&mut self) -> Vec<WorkerCommand> {
         Vec::new()
-    }
-
-    /// The former name of [`take_commands`](Self::take_commands).
-    #[doc(hidden)]
-    fn take_orders(&mut self) -> Vec<WorkerCommand> {
-        self.take_commands()
     }
 
     /// Delivers a worker's reply to a posted batch.

@@ -73,7 +73,7 @@ impl Query {
 /// Parses a term if it is a condition.
 pub(super) fn read_condition(info: &ProtocolInfo, roster: &Roster, text: &str) -> Result<Option<Watch>, Diagnostic> {
     let Some(condition) = condition(info, text) else { return Ok(None) };
-    Watch::read_for(info, roster, &condition).map(Some).map_err(|error| inclusive_bound(&condition).unwrap_or(error))
+    Watch::read(info, roster, &condition).map(Some).map_err(|error| inclusive_bound(&condition).unwrap_or(error))
 }
 
 /// Normalizes a term if it is a condition, that is, a claim about a column, a property, an answer or a count.

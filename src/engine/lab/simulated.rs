@@ -226,7 +226,7 @@ impl Lab for SimulatedLab {
         let Session { scenario, timeline, .. } = &self.session;
         let roster = scenario.cast(timeline.branch().roster());
         self.computed =
-            conditions.iter().map(|words| EachNode::read_for(&self.info, &roster, words)).collect::<Result<_, _>>()?;
+            conditions.iter().map(|words| EachNode::read(&self.info, &roster, words)).collect::<Result<_, _>>()?;
         Ok(())
     }
 

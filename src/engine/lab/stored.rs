@@ -16,7 +16,6 @@ pub use crate::scenario::{DEEDS, RestoredScript, restore_failure, restore_script
 const TERMINATOR: u8 = 0xff;
 
 /// The part of a frame that a view fingerprint covers.
-#[doc(hidden)]
 pub struct BareTable {
     pub(super) frame: usize,
     pub(super) time_ms: u64,

@@ -3,7 +3,6 @@
 use super::active_faults::active_faults;
 use super::caption;
 use super::card::{CardFault, CardLink, CardNode, CardSetting, TableCard};
-#[doc(hidden)]
 pub use super::difference::Difference;
 use super::difference::differences;
 use super::frame::{Contents, contents, cuts, params, rows};
@@ -80,7 +79,6 @@ pub fn key_frames(scenario: &Scenario, seed: u64, limit: usize) -> Result<KeyFra
 }
 
 /// What a terminal shows of a key frame besides its tables.
-#[doc(hidden)]
 pub struct Emphasis {
     /// The differences between the nodes' sequences, if it has a violation.
     pub differences: Vec<Difference>,
@@ -91,7 +89,6 @@ pub struct Emphasis {
 }
 
 /// The key frames of a run, one at a time. Those of a large cluster do not fit in memory together.
-#[doc(hidden)]
 pub struct Transcript<'a> {
     /// How many key frames lie beyond the limit.
     pub omitted: usize,

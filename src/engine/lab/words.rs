@@ -6,7 +6,7 @@ use crate::model::Presentation;
 use crate::network::{Envelope, Payload};
 use crate::node::{AnswerKind, NodeId, Roster};
 use crate::timeline::{Key, KeyKind};
-use crate::view::{Describe, Reason};
+use crate::view::Reason;
 use crate::world::{Action, Machine, Status, Step, World};
 
 /// The name of a machine's status.
@@ -32,11 +32,6 @@ pub fn mark_word(kind: KeyKind) -> &'static str {
         KeyKind::Membership => "membership",
         KeyKind::News => "news",
     }
-}
-
-/// A short description of a mark. `line` is the action line, if the frame came from a scripted or manual action.
-pub fn mark_words<P: Describe>(key: &Key, line: Option<&str>, roster: &Roster) -> String {
-    describe_mark(&ProtocolInfo::of::<P>(), key, line, roster)
 }
 
 pub(crate) fn describe_mark(info: &ProtocolInfo, key: &Key, line: Option<&str>, roster: &Roster) -> String {

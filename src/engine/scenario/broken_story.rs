@@ -47,7 +47,6 @@ impl Scenario {
     ///
     /// # Errors
     /// A rule is unknown. The scenario is then left unchanged.
-    #[doc(hidden)]
     pub fn switch_story(&mut self, text: &str) -> Result<Vec<&'static str>, Diagnostic> {
         let given = self.clone();
         self.switch_rules(text)?;

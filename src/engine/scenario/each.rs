@@ -8,7 +8,7 @@ use super::parsed_action::Known;
 use super::vocabulary::Vocabulary;
 use crate::info::ProtocolInfo;
 use crate::node::Roster;
-use crate::view::{Content, Describe};
+use crate::view::Content;
 
 /// The error for a condition that cannot be evaluated per node.
 const EXPECTED: &str =
@@ -26,15 +26,11 @@ pub struct EachNode {
 }
 
 impl EachNode {
-    /// Parses a condition in `expect` syntax, without a time clause. If it names no node, it applies to all.
+    /// Reads a condition on the columns of this protocol.
     ///
     /// # Errors
-    /// The text is invalid, or cannot be evaluated per node.
-    pub fn read<P: Describe>(roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
-        Self::read_for(&ProtocolInfo::of::<P>(), roster, text)
-    }
-
-    pub(crate) fn read_for(info: &ProtocolInfo, roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
+    /// The text is not such a condition.
+    pub fn read(info: &ProtocolInfo, roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
         let text = spaced(text);
         let mut line = Line::cut(None, &text).ok_or_else(|| Diagnostic::plain(EXPECTED))?;
         let after_column = 1 + usize::from(line.words[0].text == "not");

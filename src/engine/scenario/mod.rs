@@ -65,24 +65,19 @@ mod module_choice;
 mod opening;
 mod parsed_action;
 mod plan;
-#[doc(hidden)]
 pub mod provenance;
 mod query_advice;
-#[doc(hidden)]
 pub mod real_time;
 mod recording;
 mod redundancy;
 mod request_status;
 mod roles;
 mod run;
-#[doc(hidden)]
 pub mod saved_failure;
 mod script_cursor;
-#[doc(hidden)]
 pub mod stepper;
 mod stored;
 mod switches;
-#[doc(hidden)]
 pub mod syntax;
 mod tables;
 mod unmatched;
@@ -109,7 +104,6 @@ pub use expectation::{Among, Amount, Claim, EXPECTATIONS_MAX, Expectation, Opera
 pub use grammar::read_with;
 pub use judge::Judge;
 pub(crate) use judge::Observed;
-#[doc(hidden)]
 pub use module_choice::unknown_protocol;
 pub use opening::opening;
 pub use parsed_action::TIME_MS_MAX;
@@ -119,18 +113,14 @@ pub(crate) use query_advice::{inclusive_bound, is_in_word};
 pub use redundancy::redundant_lines_with;
 pub(crate) use roles::only_holder;
 pub use run::{Measured, Played, measure, play, play_up_to};
-#[doc(hidden)]
 pub use run::{Remarks, measure_fully, without_impossible_actions};
 pub(crate) use run::{Run, measure_strictly, play_judged};
 pub use script_cursor::{Next, ScriptCursor};
 pub(crate) use stored::restore_action;
 pub use stored::{DEEDS, RestoredScript, restore_failure, restore_script_with, restore_words, settings_with};
-#[doc(hidden)]
 pub use tables::is_table_line;
 pub(crate) use tables::{MARKS, PlannedTable, TableTime};
-#[doc(hidden)]
 pub use unmatched::unmatched_values;
-#[doc(hidden)]
 pub use violations::Violated;
 pub use watch::Watch;
 pub use write_script::write_script;

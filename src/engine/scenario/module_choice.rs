@@ -42,7 +42,6 @@ fn protocol_of<'a>(registry: &Registry, line: &Line<'a>) -> Result<Word<'a>, Dia
 }
 
 /// The error for a name that is not among a registry's protocols.
-#[doc(hidden)]
 pub fn unknown_protocol(registry: &Registry, name: &str) -> Diagnostic {
     let others = || registry.keys().filter(|key| *key != name);
     let nearest = nearest(name, others());

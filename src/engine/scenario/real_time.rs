@@ -49,6 +49,7 @@ struct Item {
     is_start: bool,
 }
 
+/// The latency, jitter and loss of a real-time cluster's network.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Conditions {
@@ -60,6 +61,7 @@ pub struct Conditions {
 /// An action for a real-time cluster. A `line` is what its recording gets.
 #[derive(Debug, Serialize)]
 #[serde(tag = "kind", rename_all = "camelCase", rename_all_fields = "camelCase")]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum Order {
     Spawn {
         node: String,

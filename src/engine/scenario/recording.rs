@@ -78,7 +78,6 @@ impl Scenario {
     }
 
     /// Whether it has the recording of a real-time cluster.
-    #[doc(hidden)]
     pub fn has_recording(&self) -> bool {
         self.recording.is_some()
     }

@@ -47,7 +47,6 @@ pub(crate) fn play_judged<P: Presentation>(scenario: &Scenario, seed: u64) -> Re
 ///
 /// # Errors
 /// The history is full.
-#[doc(hidden)]
 pub fn without_impossible_actions(scenario: &Scenario, seed: u64) -> Result<(Scenario, Vec<Diagnostic>), Diagnostic> {
     let mut run = Run::<Erased>::new(scenario, seed)?;
     let mut impossible = Vec::new();
@@ -230,7 +229,6 @@ pub(crate) fn measure_strictly(scenario: &Scenario, seed: u64) -> Result<Measure
 }
 
 /// What the runs of a scenario show besides its verdict.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Remarks {
@@ -248,7 +246,6 @@ pub struct Remarks {
 ///
 /// # Errors
 /// As [`play`].
-#[doc(hidden)]
 pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remarks), Diagnostic> {
     let Played { timeline, outcome: given, interventions } = play::<Erased>(scenario, seed)?;
     let frames = timeline.position().frame;

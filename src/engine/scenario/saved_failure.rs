@@ -32,6 +32,7 @@ pub fn as_test(script: &str, property: &str) -> String {
 
 /// The run of a script with code that may have changed since the script was written.
 #[non_exhaustive]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Replay {
     /// The scenario without the skipped lines.
     pub scenario: Scenario,

@@ -86,7 +86,6 @@ impl Stepper {
     }
 
     /// The answers of the last step, each with the words of its request.
-    #[doc(hidden)]
     pub fn answers(&self) -> Vec<(String, Answer)> {
         let replies = self.cursor.step().into_iter().flat_map(|step| &step.replies);
         let roster = self.cursor.world().roster();

@@ -10,7 +10,6 @@ use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::node::Roster;
 use crate::timeline::Cursor;
-use crate::view::Describe;
 
 /// An expectation without a time clause, evaluated frame by frame. Messages, notes and answers are counted from the
 /// first frame that it sees.
@@ -21,15 +20,11 @@ pub struct Watch {
 }
 
 impl Watch {
-    /// Parses a condition in `expect` syntax. `roster` holds the nodes that it may name.
+    /// Reads a condition on the columns of this protocol.
     ///
     /// # Errors
-    /// The text is not a valid expectation, or has a time clause.
-    pub fn read<P: Describe>(roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
-        Self::read_for(&ProtocolInfo::of::<P>(), roster, text)
-    }
-
-    pub(crate) fn read_for(info: &ProtocolInfo, roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
+    /// The text is not such a condition.
+    pub fn read(info: &ProtocolInfo, roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
         let nothing = || Diagnostic::plain("The condition is empty: expected one like: role some is leader");
         let line = Line::cut(None, text).ok_or_else(nothing)?;
         let vocabulary = Vocabulary::of(info);

@@ -17,6 +17,7 @@ struct Row {
     runs: Runs,
 }
 
+/// The independent runs of a session, with their tallies.
 #[derive(Default)]
 pub struct Batch {
     /// In the order of their first runs.
@@ -60,6 +61,7 @@ impl Batch {
         &mut self.rows[index].runs
     }
 
+    /// Counts a run in the row with this name and profile.
     pub fn count<V>(&mut self, name: &str, profile: &str, variant: usize, outcome: &Outcome<V>, sample: &Sample) {
         self.row(name, profile).count(outcome, sample);
         self.variants.count(name, variant, outcome);

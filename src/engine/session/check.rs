@@ -6,6 +6,8 @@ use crate::checker::{Report, SearchConfig, Searcher, outcome_of, scope, search};
 use crate::scenario::{CheckLines, Diagnostic, Scenario, Shortest};
 use crate::timed::Outcome;
 
+/// The preset of the command `check`.
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Check {
     pub searcher: Box<dyn Searcher>,
     scope: Scope,
@@ -13,6 +15,7 @@ pub struct Check {
 }
 
 impl Session<Check> {
+    /// Starts the search that a script's `check` lines ask for.
     pub fn check(scenario: &Scenario, seed: u64, lines: CheckLines) -> Result<Self, Diagnostic> {
         let CheckLines { properties, steps, requests, reach, expected } = lines;
         let scope = scope(&steps)?;

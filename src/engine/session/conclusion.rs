@@ -6,9 +6,11 @@ use crate::checker::{Counterexample, Report};
 use crate::scenario::saved_failure::as_test;
 use crate::timed::{Verdict, progress::StallWarning};
 
+/// The verdict of a search, with what it rests on.
 #[derive(Clone, Debug, Default, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchConclusion"))]
 #[non_exhaustive]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Conclusion {
     pub verdict: Verdict,
     /// What is violated, what has held, or why nothing is decided.

@@ -1,5 +1,5 @@
 //! The preset of the page's *Random faults*. The page plays each run in the core that shows it, which may be a custom
-//! one of an earlier release, and reports what it observes. As in `swarm`, a user's plug-in also gets the progress test.
+//! one, and reports what it observes. As in `swarm`, a user's plug-in also gets the progress test.
 
 use std::collections::BTreeSet;
 
@@ -18,6 +18,7 @@ use crate::timed::{Coverage, Outcome, Reason, control::PROOF, reach::Sample};
 /// A run so far.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct ObservedRun {
     pub seed: u32,
     pub phase: FaultPhase,
@@ -27,9 +28,11 @@ pub struct ObservedRun {
     pub properties: Vec<ObservedProperty>,
 }
 
+/// How far a run with random faults has come.
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum FaultPhase {
     Faults,
     Healed,
@@ -41,9 +44,11 @@ pub enum FaultPhase {
     Impaired,
 }
 
+/// What the page has seen of one property in a run.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct ObservedProperty {
     pub id: String,
     pub title: String,
@@ -53,6 +58,7 @@ pub struct ObservedProperty {
     pub violated_at: Option<u32>,
 }
 
+/// The preset of *Random faults*.
 #[derive(Default)]
 pub struct Faults {
     /// The properties that are judged only after the healing, and those that are not judged at all.
@@ -69,6 +75,7 @@ pub struct Faults {
 }
 
 impl Session<Faults> {
+    /// A session in which no run has been counted yet.
     pub fn faults() -> Self {
         Self::of(Faults::default())
     }

@@ -5,6 +5,8 @@ use crate::checker::{Query, Search};
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 
+/// The preset of the command `find`.
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Find {
     pub search: Search,
 }

@@ -43,9 +43,12 @@ pub trait Preset {
     /// Works for a moment, and returns `true` at the end.
     fn advance(&mut self, batch: &mut Batch, clock: Clock<'_>) -> Result<bool, Diagnostic>;
 
+    /// What the search has found so far, given its independent runs.
     fn findings(&self, batch: &Batch) -> Findings;
 }
 
+/// A search with the preset `P`.
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Session<P> {
     pub preset: P,
     /// The independent runs so far.

@@ -6,12 +6,14 @@ use super::{Batch, Clock, Findings, Preset, Session, Totals};
 use crate::scenario::Diagnostic;
 use crate::timed::Tally;
 
+/// The preset of the commands `swarm` and `sweep`.
 pub struct Sampled {
     /// Whether no other shard could test what these runs have not.
     is_whole: bool,
 }
 
 impl Session<Sampled> {
+    /// An empty session. `is_whole` is false for a shard of a larger search.
     pub fn sampled(is_whole: bool) -> Self {
         Self::of(Sampled { is_whole })
     }

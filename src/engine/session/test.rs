@@ -25,6 +25,8 @@ const LONG_RUNS_PERIOD: u64 = 4;
 pub(super) const NO_PROPERTY: &str =
     "There is no property to test. Declare an invariant, and do not exclude it in the workload.";
 
+/// The preset of the command `test`.
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Test {
     pub search: Search,
     registry: Registry,
@@ -44,6 +46,7 @@ struct LongRuns {
 }
 
 impl Session<Test> {
+    /// Starts the test of the protocol that the query names.
     pub fn test(registry: &Registry, query: &Query, seed: u64, time_limit_ms: Option<u64>) -> Result<Self, Diagnostic> {
         let mut search = Session::find(registry, query, seed, time_limit_ms)?.preset.search;
         search.put_progress_first();

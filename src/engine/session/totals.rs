@@ -45,7 +45,9 @@ impl Runs {
     }
 }
 
+/// The totals of a batch of runs.
 #[derive(Clone, Default, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Totals {
     #[serde(flatten)]
     pub tally: Tally,

@@ -27,22 +27,17 @@ use crate::timed::workload::{actions_of, draw_nodes, node_names, receivers, redi
 use crate::timed::{FaultPolicy, Header, Line, Schedule, settle::READY_MS};
 use crate::view::Workload;
 
-#[doc(hidden)]
 pub use crate::checker::timing_note::timing_note;
 pub use crate::timed::script::Violation;
 use crate::timed::template::{chance, expand, pick};
-#[doc(hidden)]
 pub use crate::timed::workload_warnings::workload_warnings;
-#[doc(hidden)]
 pub use crate::timed::{
     Outcome, Reason, Tally,
     coverage::Evidence,
     reach::{Gap, Reach, Sample},
     script::Judged,
 };
-#[doc(hidden)]
 pub use churn::ChurnPace;
-#[doc(hidden)]
 pub use play::judge_script;
 pub use play::{Report, run};
 pub use profile::Profile;
@@ -221,7 +216,6 @@ impl Swarm {
     }
 
     /// The variant of the workload that a seed uses, counted from 1. The workload itself takes its turn as 0.
-    #[doc(hidden)]
     pub fn variant_number(&self, seed: u64) -> usize {
         let count = self.info.loaded.as_ref().map_or(0, |loaded| loaded.workload_variants().len());
         // Another RNG than the script's keeps the choice independent of the bursts.

@@ -36,7 +36,6 @@ pub fn run(registry: &Registry, script: &str) -> Result<Report, Diagnostic> {
 }
 
 /// The same with its outcome. The script may be about something else than requests.
-#[doc(hidden)]
 pub fn judge_script(registry: &Registry, script: &str) -> Result<Judged, Diagnostic> {
     let scenario = read(registry, script)?;
     let mut coverage = coverage(&scenario, "")?;
@@ -74,7 +73,6 @@ pub(super) fn read(registry: &Registry, script: &str) -> Result<Scenario, Diagno
 impl Swarm {
     /// Plays the script of a seed. The default profile adds a short search and the recovery test, which can make the
     /// seed fail. A pass rests on the script, unless that had nothing to check.
-    #[doc(hidden)]
     pub fn judge(&self, registry: &Registry, seed: u64, should_shrink: bool) -> Result<Judged, Diagnostic> {
         let progress = if self.has_proof() { self.info.proof.ask } else { progress_verb(&self.info) };
         // Beyond the fault model, the check is above all that no step panics or throws.

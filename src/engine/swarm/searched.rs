@@ -17,7 +17,6 @@ const PLUGIN_EVENTS: u64 = 100;
 
 impl Swarm {
     /// A failing script from a short search, if that finds one. Only the default profile has such a search.
-    #[doc(hidden)]
     pub fn searched_script(&self, registry: &Registry, seed: u64) -> Option<String> {
         let Self { info, workload, module, .. } = self;
         if self.profile != Profile::MIXED || module.transport != Transport::Direct {

@@ -30,7 +30,6 @@ pub type Request = <Erased as Model>::Request;
 
 /// What a pass rests on. Only [`Coverage::conclude`] makes it, and other processes read it from JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Evidence {
     /// The frames that were played and judged, or the states of a search.
     frames: u64,

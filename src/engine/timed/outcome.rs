@@ -8,7 +8,7 @@ use super::coverage::Evidence;
 
 /// How a run or a search has ended. `V` describes a violation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum Outcome<V = ()> {
     Held(Evidence),
     Violated(V),
@@ -19,7 +19,7 @@ pub enum Outcome<V = ()> {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchVerdict"))]
-#[doc(hidden)]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum Verdict {
     Held,
     Violated,
@@ -28,6 +28,7 @@ pub enum Verdict {
 }
 
 impl<V> Outcome<V> {
+    /// Whether the run held, was violated or is undecided.
     pub fn verdict(&self) -> Verdict {
         match self {
             Self::Held(_) => Verdict::Held,
@@ -45,10 +46,12 @@ impl<V> Outcome<V> {
         }
     }
 
+    /// The violation, if there was one.
     pub fn violation(&self) -> Option<&V> {
         if let Self::Violated(violation) = self { Some(violation) } else { None }
     }
 
+    /// Why the run is undecided, if it is.
     pub fn reason(&self) -> Option<Reason> {
         if let Self::Undecided(reason) = self { Some(*reason) } else { None }
     }
@@ -57,7 +60,7 @@ impl<V> Outcome<V> {
 /// Why nothing is decided. Of several reasons, the first is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[doc(hidden)]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum Reason {
     Incomplete,
     Excused,
@@ -73,11 +76,10 @@ pub enum Reason {
     NoWrittenValue,
     /// Only a whole search gives this one.
     Unreached,
-    /// Only the shards of earlier releases have this one.
-    Undisturbed,
 }
 
 impl Reason {
+    /// The reason, as a clause of a report.
     pub fn clause(self) -> &'static str {
         match self {
             Self::Incomplete => "a limit was reached before the end",
@@ -93,7 +95,6 @@ impl Reason {
             Self::NoWrite => "no write succeeded",
             Self::NoWrittenValue => "no read returned a written value",
             Self::Unreached => "the search never reached a state that the properties need",
-            Self::Undisturbed => "no fault happened during a request",
         }
     }
 
@@ -120,7 +121,6 @@ impl Reason {
                 "Check that the protocol can get there, and how the property spells its fields. If it takes rare faults, \
                  search longer."
             }
-            Self::Undisturbed => "Run the sweep again with this release.",
         }
     }
 
@@ -144,7 +144,6 @@ impl Reason {
 /// Counts outcomes. Only one with evidence counts as passed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct Tally {
     passed: u64,
@@ -158,6 +157,7 @@ pub struct Tally {
 }
 
 impl Tally {
+    /// Counts one run.
     pub fn count<V>(&mut self, outcome: &Outcome<V>) {
         match outcome {
             Outcome::Held(_) => self.passed += 1,
@@ -174,6 +174,7 @@ impl Tally {
         }
     }
 
+    /// Adds the counts of `other`.
     pub fn add(&mut self, other: &Self) {
         self.passed += other.passed;
         self.failed += other.failed;
@@ -202,14 +203,17 @@ impl Tally {
         self.reasons.iter().map(|(it, _)| format!("Undecided: {}. {}", it.clause(), it.remedy())).collect()
     }
 
+    /// The number of runs that held.
     pub fn passed(&self) -> u64 {
         self.passed
     }
 
+    /// The number of runs with a violation.
     pub fn failed(&self) -> u64 {
         self.failed
     }
 
+    /// The number of all runs, undecided ones too.
     pub fn runs(&self) -> u64 {
         self.passed.saturating_add(self.failed).saturating_add(self.undecided)
     }

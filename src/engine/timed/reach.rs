@@ -16,7 +16,6 @@ const UNSERVED_RUNS_MIN: u64 = 30;
 pub const RECOVERS: &str = "the cluster recovers while nodes stay down (proof.down)";
 
 /// The goals of one run, together with its control run.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct Sample {
@@ -37,7 +36,6 @@ struct Row {
 }
 
 /// The sum of samples.
-#[doc(hidden)]
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Reach {
     rows: Vec<Row>,
@@ -47,7 +45,6 @@ pub struct Reach {
 }
 
 /// A goal that a search has not reached.
-#[doc(hidden)]
 #[derive(Debug, PartialEq, Eq)]
 pub struct Gap {
     pub(crate) goal: String,
@@ -56,6 +53,7 @@ pub struct Gap {
 }
 
 impl Gap {
+    /// What was never reached, as a clause of a report.
     pub fn clause(&self) -> String {
         let sizes = Vec::from_iter(self.sizes.iter().map(usize::to_string));
         let with = match &sizes[..] {
@@ -93,6 +91,7 @@ impl Reach {
         }
     }
 
+    /// Adds the counts of `other`.
     pub fn add(&mut self, other: &Self) {
         for Row { goal, nodes, hits, misses } in &other.rows {
             let row = self.row(goal, *nodes);
@@ -128,6 +127,7 @@ impl Reach {
         self.find(goal, nodes).map_or(0, |index| self.rows[index].hits)
     }
 
+    /// The goals that the runs have not reached.
     pub fn gaps(&self) -> Vec<Gap> {
         let mut gaps = Vec::from_iter(self.rows.chunk_by(|one, other| one.goal == other.goal).filter_map(gap_in));
         if self.unserved >= UNSERVED_RUNS_MIN && self.unserved == self.held.iter().map(|it| it.1).sum::<u64>() {

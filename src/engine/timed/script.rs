@@ -32,8 +32,8 @@ impl fmt::Display for Violation {
 }
 
 /// A run with the script that replays it.
-#[doc(hidden)]
 #[derive(Clone, Debug, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Judged {
     pub script: String,
     pub outcome: Outcome<Violation>,
@@ -124,7 +124,6 @@ pub fn judge(script: &str, scenario: &Scenario, coverage: &mut Coverage, may_ski
 
 impl Measured {
     /// The outcome of a user's script that has passed. Its own expectations say what evidence it needs.
-    #[doc(hidden)]
     pub fn held(&self) -> Outcome {
         Coverage::default().conclude(self.frames as u64)
     }

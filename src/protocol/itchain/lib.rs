@@ -115,15 +115,10 @@ pub use params::{Engine, Params};
 pub use rules::{Rules, Switches};
 pub use state::{Consensus, Link, Peers, Source, State, Sync};
 
-#[doc(hidden)]
 pub use bus::topic::Component;
-#[doc(hidden)]
 pub use ledger::contracts::WorldState;
-#[doc(hidden)]
 pub use note::Note;
-#[doc(hidden)]
 pub use properties::Observer;
-#[doc(hidden)]
 pub use state::{Blockchain, Gateway, Pooled, TxPool};
 
 /// The it-chain protocol.

@@ -42,7 +42,6 @@ impl Leader {
 }
 
 /// An entry of a peer table. `None` represents an empty field.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Listed {
     pub id: Option<NodeId>,
@@ -57,7 +56,6 @@ impl Listed {
 }
 
 /// A PLTable (peer-leader table) as sent to peers.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct PlTable {
     pub leader: Option<Leader>,
@@ -65,7 +63,6 @@ pub struct PlTable {
 }
 
 /// Why a peer table or peer list is invalid.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum TableError {
@@ -80,7 +77,6 @@ pub enum TableError {
 }
 
 /// Identifies a consensus round by height, term and proposer.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct StateId {
     pub height: Height,
@@ -89,7 +85,6 @@ pub struct StateId {
 }
 
 /// A leader's proposal.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Propose {
     pub id: StateId,
@@ -101,7 +96,6 @@ pub struct Propose {
 }
 
 /// A block for which a node saw a quorum of Prevotes, and the term of those votes.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Lock {
     pub term: Term,
@@ -109,7 +103,6 @@ pub struct Lock {
 }
 
 /// The contents of a ViewChange message.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct GivenUp {
     pub term: Term,
@@ -121,7 +114,6 @@ pub struct GivenUp {
 }
 
 /// The two voting stages of a round.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Stage {
     Prevote,
@@ -226,7 +218,6 @@ pub enum Tampering {
 }
 
 /// A kind of message forged by a Byzantine node.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Forgery {
     /// A table without peers.

@@ -12,8 +12,8 @@ use super::ledger::transaction::{TransactionError, TransactionId};
 use super::message::{Leader, Stage, StateId, TableError, Term};
 
 /// An explanation emitted by a node's step or by a property check.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr, VariantNames)]
+#[expect(missing_docs, reason = "the narration says what each note means")]
 pub enum Note {
     // ---- the bus ----
     /// The components that consumed a topic, and how many times.

@@ -43,8 +43,8 @@ pub struct State {
 }
 
 /// The gateway component: open connections and pending dials.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Gateway {
     pub links: SortedMap<NodeId, Link>,
     pub dialling: SortedSet<NodeId>,
@@ -77,7 +77,6 @@ pub struct Link {
 }
 
 /// A node's phase in an election.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Phase {
     Normal,
@@ -164,8 +163,8 @@ impl Peers {
 }
 
 /// A transaction in a pool.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Pooled {
     pub transaction: Transaction,
     /// The leader to which it was last forwarded.
@@ -175,8 +174,8 @@ pub struct Pooled {
 }
 
 /// The txpool component.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct TxPool {
     pub pool: SortedMap<TransactionId, Pooled>,
     /// How many transactions the node has published.
@@ -186,7 +185,6 @@ pub struct TxPool {
 }
 
 /// One attempt to agree on a block.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Round {
     pub id: StateId,
@@ -201,7 +199,6 @@ pub struct Round {
 }
 
 /// A vote that arrived before its proposal.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Early {
     pub id: StateId,
@@ -281,8 +278,8 @@ impl Sync {
 }
 
 /// The blockchain component.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Blockchain {
     pub chain: Chain,
     /// Agreed blocks waiting for their predecessors.

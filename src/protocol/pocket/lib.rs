@@ -69,21 +69,20 @@ mod answers;
 mod bounded;
 mod broadcast;
 mod catch_up;
-#[doc(hidden)]
+#[expect(missing_docs, reason = "it is public only for the tests and benchmarks")]
 pub mod error;
 mod limits;
-#[doc(hidden)]
+#[expect(missing_docs, reason = "it is public only for the tests and benchmarks")]
 pub mod net;
 mod observer;
-#[doc(hidden)]
 pub mod params;
 mod presentation;
 mod properties;
 mod request;
 pub mod rules;
-#[doc(hidden)]
+#[expect(missing_docs, reason = "it is public only for the tests and benchmarks")]
 pub mod socket;
-#[doc(hidden)]
+#[expect(missing_docs, reason = "it is public only for the tests and benchmarks")]
 pub mod wire;
 
 #[cfg(test)]
@@ -99,11 +98,8 @@ pub use params::Params;
 pub use request::Order;
 pub use rules::{Rules, Switches};
 
-#[doc(hidden)]
 pub use adapter::socketed::Note;
-#[doc(hidden)]
 pub use net::note::NetNote;
-#[doc(hidden)]
 pub use socket::note::SocketNote;
 
 /// The sockets alone. Messages for the consensus layer are only recorded and displayed.

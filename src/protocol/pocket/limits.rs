@@ -14,7 +14,6 @@ const NONE: &str = "none";
 const ALL: &str = "all";
 
 /// A required configuration field. The first missing field, in this order, is reported.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum ConfigField {
     Protocol,

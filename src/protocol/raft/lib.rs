@@ -151,9 +151,7 @@ pub use storage::entry::{ClientSession, Command, Entry, Proposal};
 pub use storage::log::{Base, Log};
 pub use storage::store::{Client, Outcome, Part, Store};
 
-#[doc(hidden)]
 pub use note::Note;
-#[doc(hidden)]
 pub use properties::Observer;
 
 /// The Raft protocol.

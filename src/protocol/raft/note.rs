@@ -14,8 +14,8 @@ use super::numbers::{Index, Term};
 use super::storage::entry::Command;
 
 /// A decision made by the node that takes the step, or a violation found by the observer.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr, VariantNames)]
+#[expect(missing_docs, reason = "the narration says what each note means")]
 pub enum Note {
     Starts {
         term: Term,

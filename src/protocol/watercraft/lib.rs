@@ -95,14 +95,10 @@ pub use state::{Role, State};
 
 use addresses::address::Address;
 use addresses::{address_book, redial};
-#[doc(hidden)]
 pub use group::Group;
-#[doc(hidden)]
 pub use message::User;
-#[doc(hidden)]
 pub use note::Note;
 use peers::{connect, members};
-#[doc(hidden)]
 pub use properties::Met;
 use users::user;
 use versions::client::Boot;

@@ -24,7 +24,6 @@ pub const VALUE_CHARS_MAX: usize = 80;
 
 /// A peer list: the ids that a node knows, including its own, in ascending order, and its host unless it is still
 /// joining. Only the `keep-first` policy takes the host from the list; the others compute it from the ids.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct List {
     pub peers: Arc<[NodeId]>,
@@ -151,8 +150,8 @@ impl WholeCopy {
 }
 
 /// A user's text message, by delivery route.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub enum User {
     /// From a member to its host, which relays it.
     Say(String),
@@ -185,16 +184,12 @@ pub enum Request {
     /// Set a key of the shared register.
     Set { key: String, value: String },
     /// Delete a key of the shared register.
-    #[doc(hidden)]
     Delete { key: String },
     /// A set or a deletion by `joinGroup`, which has larger limits and waits for a host.
-    #[doc(hidden)]
     Change { id: u64, key: String, value: Option<String> },
     /// An update in a script: append a word to the value of a key.
-    #[doc(hidden)]
     Append { key: String, word: String },
     /// An update by `joinGroup`, computed from the node's present value. If it goes stale, it is repeated with its id.
-    #[doc(hidden)]
     Update { id: u64, key: String, value: Option<String> },
 }
 

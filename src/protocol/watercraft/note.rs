@@ -6,8 +6,8 @@ use strum::{IntoStaticStr, VariantNames};
 use crate::node::NodeId;
 
 /// A decision made by the node that takes the step, or a violation found by a property.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr, VariantNames)]
+#[expect(missing_docs, reason = "the narration says what each note means")]
 pub enum Note {
     // ---- startup ----
     /// Starts a network of its own.

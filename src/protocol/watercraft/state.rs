@@ -46,7 +46,6 @@ pub enum Role {
 }
 
 /// A node's role at its previous tick.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Previously {
     /// There has been no tick since the node was introduced.
@@ -65,7 +64,6 @@ pub enum Meeting {
 }
 
 /// A known node.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Peer {
     /// The active connection; `None` if it has not opened yet or has closed.
@@ -88,7 +86,6 @@ impl Peer {
 }
 
 /// A user message that was received.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Received {
     pub author: NodeId,

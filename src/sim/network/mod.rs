@@ -163,11 +163,6 @@ impl<M: Clone + Hash> Network<M> {
         self.envelopes.len() < self.envelopes_max
     }
 
-    /// Takes the messages lost to the capacity limit or to a trap since the last call.
-    pub fn take_lost(&mut self) -> Vec<(Envelope<M>, Cause)> {
-        std::mem::take(&mut self.lost)
-    }
-
     /// Appends the messages of [`take_lost`](Self::take_lost) to a list.
     pub(crate) fn move_lost(&mut self, to: &mut Vec<(Envelope<M>, Cause)>) {
         if !self.lost.is_empty() {

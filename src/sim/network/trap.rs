@@ -58,7 +58,7 @@ pub enum Treatment {
 }
 
 impl Treatment {
-    #[doc(hidden)]
+    /// Its row in the table of faults.
     pub fn fault_kind(self) -> FaultKind {
         match self {
             Self::Drop => FaultKind::Drop,

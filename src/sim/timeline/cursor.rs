@@ -40,7 +40,6 @@ impl<P: Model> Cursor<P> {
     }
 
     /// Like [`take`](Self::take), with `run` in place of the node's step.
-    #[doc(hidden)]
     pub fn take_with(&mut self, at_ms: u64, action: Action<P>, run: &mut RunStep<'_, P>) -> Result<(), ActionError> {
         self.world().check(&action)?;
         self.take_checked(at_ms, action, run);
@@ -48,14 +47,12 @@ impl<P: Model> Cursor<P> {
     }
 
     /// Gives the rest of the run other random delays and losses.
-    #[doc(hidden)]
     pub fn reseed(&mut self, seed: u64) {
         self.observed.world.rng = SimRng::new(seed);
     }
 
     /// Switches a rule now. Unlike the action, this does not leave a recording: the run follows that until the rule
     /// makes a difference.
-    #[doc(hidden)]
     pub fn switch_rule(&mut self, rule: usize, on: bool) -> Result<(), ActionError> {
         let following = self.observed.world.following.take();
         let switched = self.take(self.world().now_ms(), Action::Switch { rule, on });
@@ -64,7 +61,6 @@ impl<P: Model> Cursor<P> {
     }
 
     /// Moves on to a world that the caller has computed from this one by `step`, and checks the properties.
-    #[doc(hidden)]
     pub fn adopt(&mut self, world: World<P>, step: Step<P>) {
         self.observed.world = world;
         self.position.frame += 1;
@@ -94,7 +90,6 @@ impl<P: Model> Cursor<P> {
 
     /// Like [`advance`](Self::advance), for the events before a time at which the caller may act. Nodes that read the
     /// clock are run no further than up to each event, so an action does not make them go back.
-    #[doc(hidden)]
     pub fn advance_before(&mut self, action_ms: u64) -> bool {
         self.observed.world.extend_quiet_timers(action_ms);
         self.observed.world.extend_quiet_timers(0);
@@ -117,13 +112,11 @@ impl<P: Model> Cursor<P> {
     }
 
     /// Starts or stops keeping [`observations`](Self::observations). A jump to a checkpoint stops it too.
-    #[doc(hidden)]
     pub fn keep_observations(&mut self, is_kept: bool) {
         self.observed.log = is_kept.then(Vec::new);
     }
 
     /// What the observer was told of the step that led to this frame.
-    #[doc(hidden)]
     pub fn observations(&self) -> &[LoggedObservation<P>] {
         self.observed.log.as_deref().unwrap_or_default()
     }

@@ -25,7 +25,6 @@ pub use branch::{Branch, Entry, Line};
 pub use compare::{Chain, Comparison, Divergence};
 pub use cursor::Cursor;
 pub use key::{Key, KeyKind};
-#[doc(hidden)]
 pub use observation_log::LoggedObservation;
 pub use observed::{PropertyStatus, observe};
 pub use position::{BRANCHES_MAX, FRAMES_MAX, NAME_CHARS_MAX, Position, TimelineError};

@@ -21,6 +21,7 @@ pub const COUNTED_MAX: u32 = 1_000_000;
 /// One change to a world. The scheduler, scripts and users all use the same actions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub enum Action<P: Model> {
     /// Delivers a message, even if it is not due yet. It is lost if it cannot be delivered.
     Deliver {
@@ -256,19 +257,16 @@ pub enum Action<P: Model> {
         why: String,
     },
     /// Several settings in one step: all `Switch`, all `Param`, all `Network`, or all `ParamAt` of one node.
-    #[doc(hidden)]
     Settings { settings: Vec<Action<P>> },
     /// The world begins to follow the recording of a real-time cluster.
-    #[doc(hidden)]
     Follow { following: Box<Following<P>> },
     /// The machine of a real-time cluster has stood still for this long. Like any fault, it restarts the deadlines.
-    #[doc(hidden)]
     Stall { length_ms: u64 },
 }
 
 /// What an action does to the conditions of a run.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum Intervention {
     Fault,
     Repair,
@@ -276,7 +274,6 @@ pub enum Intervention {
     Setting,
 }
 
-#[doc(hidden)]
 impl<P: Model> Action<P> {
     /// Its row in the table of faults and repairs.
     pub fn fault_kind(&self) -> Option<FaultKind> {
@@ -351,6 +348,7 @@ impl<P: Model> Action<P> {
         }
     }
 
+    /// What the fault acts on; `None` if the action is no fault.
     pub fn target(&self) -> Option<Target> {
         Some(self.fault_kind()?.info().target)
     }
@@ -494,11 +492,9 @@ pub enum ActionError {
     #[error("This timer of {0} measures real time that other nodes rely on, so it cannot be held.")]
     Measured(String),
     /// The protocol has ordered links, and an earlier message from the first node to the second is in flight.
-    #[doc(hidden)]
     #[error("The protocol’s links are ordered: deliver or drop the earlier message from {0} to {1} first.")]
     OutOfOrder(String, String),
     /// The protocol has ordered links.
-    #[doc(hidden)]
     #[error("The protocol’s links are ordered, so they deliver no message twice.")]
     NoDuplicates,
     /// Both ends of a link, or a node and its contact, are the same node.

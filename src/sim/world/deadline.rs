@@ -13,7 +13,6 @@ const ROUND_TRIPS_PER_NODE: u64 = 10;
 
 impl<P: Model> World<P> {
     /// How long the property with this index may fail with the present settings, in milliseconds.
-    #[doc(hidden)]
     pub fn deadline_ms(&self, property: usize) -> u64 {
         let is_liveness = P::properties(self.rules()).nth(property).is_some_and(|it| it.kind == PropertyKind::Liveness);
         self.declared_timeout_ms(property).saturating_add(if is_liveness { self.slowness_ms() } else { 0 })
@@ -35,7 +34,6 @@ impl<P: Model> World<P> {
     }
 
     /// The same without the protocol's allowance. No property is violated sooner.
-    #[doc(hidden)]
     pub fn shortest_timeout_ms(&self, property: usize) -> u64 {
         self.all_params().map(|params| P::timeout_ms(&params, property)).max().unwrap_or(0)
     }
@@ -47,7 +45,6 @@ impl<P: Model> World<P> {
     }
 
     /// The time that the slowest link and the slowest disk add to the deadline of a liveness property.
-    #[doc(hidden)]
     pub fn slowness_ms(&self) -> u64 {
         let network = self.network();
         let own_links = network.own_options().map(|(link, _)| network.options_on(link));

@@ -6,8 +6,8 @@ use crate::model::Model;
 use crate::node::NodeId;
 use crate::system_model::{FaultKind, FaultSet, Part, SystemModel};
 
-#[doc(hidden)]
 impl<P: Model> World<P> {
+    /// What the protocol assumes of faults, links, clocks and nodes.
     pub fn system_model(&self) -> &'static SystemModel {
         P::system_model(&self.rules)
     }

@@ -18,8 +18,8 @@ use crate::node::{Context, Delay, Effect, Effects, Event, NodeId, Roster};
 type ReadLine<P> = fn(&World<P>, &str, bool) -> Option<Action<P>>;
 
 /// A world's position in a recording.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Following<P: Model> {
     pub recording: Arc<Recording>,
     /// The number of records that it has taken.
@@ -34,6 +34,7 @@ pub struct Following<P: Model> {
 }
 
 impl<P: Model> Following<P> {
+    /// Follows a recording from its first record. `read` parses the actions in it.
     pub fn new(recording: Arc<Recording>, read: ReadLine<P>) -> Self {
         Self { recording, taken: 0, has_left: false, state_differs_at: None, schedule_differs: false, read }
     }
@@ -49,26 +50,22 @@ impl<P: Model> Eq for Following<P> {}
 
 impl<P: Model> World<P> {
     /// `None` in a run that has no recording.
-    #[doc(hidden)]
     pub fn following(&self) -> Option<&Following<P>> {
         self.following.as_deref()
     }
 
     /// Whether all steps so far are those of a real-time cluster.
-    #[doc(hidden)]
     pub fn is_recorded(&self) -> bool {
         self.following().is_some_and(|it| !it.has_left)
     }
 
     /// The next record, unless the recording has ended or was left.
-    #[doc(hidden)]
     pub fn next_record(&self) -> Option<Arc<Record>> {
         let following = self.following().filter(|it| !it.has_left)?;
         following.recording.get(following.taken)
     }
 
     /// The action of the next record; `None` if it is impossible here.
-    #[doc(hidden)]
     pub fn recorded_action(&self, record: &Record) -> Option<Action<P>> {
         let following = self.following().filter(|it| !it.schedule_differs)?;
         match record.input {
@@ -96,7 +93,6 @@ impl<P: Model> World<P> {
     }
 
     /// The names that the real nodes know: the first members, started or not, and those that were added.
-    #[doc(hidden)]
     pub fn recorded_names(&self) -> &Arc<Roster> {
         let members = self.following().map(|it| &it.recording.members);
         members.filter(|members| members.len() > self.roster.len()).unwrap_or(&self.roster)

@@ -192,7 +192,6 @@ impl<P: Model> Machine<P> {
     }
 
     /// How often the disk was replaced or lost durable writes.
-    #[doc(hidden)]
     pub fn disk_generation(&self) -> u32 {
         self.disk_generation
     }

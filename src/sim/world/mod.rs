@@ -34,17 +34,14 @@ use crate::node::{
 use random_faults::FaultInjector;
 use repeat::Repeating;
 
-#[doc(hidden)]
 pub use action::Intervention;
 pub use action::{Action, ActionError, COUNTED_MAX, CrashCause};
 pub use disk::{Flush, LOST_WRITES_MAX};
 pub use fault_weights::{Chaos, Weights};
-#[doc(hidden)]
 pub use following::Following;
 pub use machine::{CLOCK_NOMINAL, CLOCK_RANGE, Machine, Overrides, Status, TimerState};
 pub use parts::InFlight;
 pub use random_faults::{Faults, next_repair};
-#[doc(hidden)]
 pub use recording::{Record, RecordedInput, Recording};
 pub use repeat::{REPEATS_MAX, REPETITIONS_MAX, ReadRepeated, Repeat};
 

@@ -8,8 +8,8 @@ use crate::network::Cause;
 use crate::node::{Connection, NodeId, Roster};
 
 /// It only grows, so all worlds of a timeline share one while the cluster still runs.
-#[doc(hidden)]
 #[derive(Debug)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Recording {
     /// The names that real nodes know from the start.
     pub members: Arc<Roster>,
@@ -22,8 +22,8 @@ pub struct Recording {
 }
 
 /// One frame of a recording.
-#[doc(hidden)]
 #[derive(Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Record {
     /// The line that it was read from.
     pub text: String,
@@ -38,8 +38,9 @@ pub struct Record {
     pub configured: Option<Vec<NodeId>>,
 }
 
-#[doc(hidden)]
+/// What caused a recorded step.
 #[derive(Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub enum RecordedInput {
     /// A message arrives or is lost. `index` counts the messages in flight on its link, oldest first.
     Message { from: NodeId, to: NodeId, index: usize, loss: Option<Cause> },
@@ -54,6 +55,7 @@ pub enum RecordedInput {
 }
 
 impl Recording {
+    /// An empty recording, written in this format by this version of the lab.
     pub fn new(members: Roster, format: u32, version: String) -> Self {
         Self {
             cast: Mutex::new(members.clone()),
@@ -64,18 +66,22 @@ impl Recording {
         }
     }
 
+    /// The names of the nodes that have appeared so far.
     pub fn cast(&self) -> MutexGuard<'_, Roster> {
         self.cast.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Appends a record.
     pub fn push(&self, record: Record) {
         self.records.lock().unwrap_or_else(PoisonError::into_inner).push(Arc::new(record));
     }
 
+    /// The record at this index, if it has arrived.
     pub fn get(&self, index: usize) -> Option<Arc<Record>> {
         self.records.lock().unwrap_or_else(PoisonError::into_inner).get(index).cloned()
     }
 
+    /// The records, oldest first.
     pub fn records(&self) -> impl Iterator<Item = Arc<Record>> {
         (0..).map_while(|index| self.get(index))
     }

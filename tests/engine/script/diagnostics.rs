@@ -1,6 +1,6 @@
 //! Invalid scripts and lines, each with its full error message, and property tests on arbitrary input.
 
-use consensus_lab::protocol::watercraft::{WaterCraft};
+use consensus_lab::protocol::watercraft::WaterCraft;
 use consensus_lab::scenario::{Diagnostic, read};
 use consensus_lab_engine::scenario::{play, read_line};
 use expect_test::{Expect, expect};

@@ -1,14 +1,16 @@
 //! Compares the evaluation of expectations with a naive reference that inspects every frame in full.
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_engine::lab::frame::{properties};
-use consensus_lab_sim::network::{Payload};
 use consensus_lab::node::{Answer, Event, Finding, NodeId};
-use consensus_lab::protocol::watercraft::{WaterCraft};
-use consensus_lab_engine::scenario::{Among, Amount, Claim, Expectation, Judge, Operator, When, Who, envelope_kind, play};
-use consensus_lab::scenario::{read};
-use consensus_lab_sim::timeline::{KeyKind, Timeline};
+use consensus_lab::protocol::watercraft::WaterCraft;
+use consensus_lab::scenario::read;
 use consensus_lab::view::{Describe, NodeView};
+use consensus_lab_api::erased::Erased;
+use consensus_lab_engine::lab::frame::properties;
+use consensus_lab_engine::scenario::{
+    Among, Amount, Claim, Expectation, Judge, Operator, When, Who, envelope_kind, play,
+};
+use consensus_lab_sim::network::Payload;
+use consensus_lab_sim::timeline::{KeyKind, Timeline};
 use consensus_lab_sim::world::{Machine, Status};
 use expect_test::{Expect, expect};
 
@@ -170,7 +172,9 @@ fn is_answer(answer: Option<&Answer>, relation: Operator, values: &[String]) -> 
     let text = match answer {
         None => String::new(),
         Some(Answer::Done(result)) => result.clone(),
-        Some(Answer::Failed(_) | Answer::Unknown(_)) if relation == Operator::Is && values == ["refused"] => return true,
+        Some(Answer::Failed(_) | Answer::Unknown(_)) if relation == Operator::Is && values == ["refused"] => {
+            return true;
+        }
         Some(Answer::Failed(why) | Answer::Unknown(why)) => format!("refused: {why}"),
     };
     let words: Vec<&str> = text.split(' ').filter(|word| !word.is_empty()).collect();

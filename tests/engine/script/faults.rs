@@ -1,10 +1,10 @@
 //! Every kind of fault against every protocol: the run is reproducible from its script and from its history.
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab::{protocol};
+use consensus_lab::protocol;
 use consensus_lab::scenario::{Scenario, read};
+use consensus_lab_api::erased::Erased;
 use consensus_lab_engine::scenario::{ScriptCursor, play, write_script};
-use consensus_lab_sim::timeline::{Timeline};
+use consensus_lab_sim::timeline::Timeline;
 use consensus_lab_sim::world::{Action, Chaos};
 
 const SEEDS: u64 = 3;

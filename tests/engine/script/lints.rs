@@ -1,8 +1,8 @@
 //! Typos that would otherwise pass get a warning, and the column domains behind those warnings are accurate.
 
-use consensus_lab::lab::{Limits};
-use crate::built_in::{diagnose};
-use consensus_lab::view::{Domain};
+use crate::built_in::diagnose;
+use consensus_lab::lab::Limits;
+use consensus_lab::view::Domain;
 
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::{open, read, registry};

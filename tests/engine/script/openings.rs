@@ -1,6 +1,5 @@
 //! The opening frame, which a user sees first, for every protocol.
 
-use consensus_lab_engine::lab::{self};
 use consensus_lab::lab::{Lab, Limits};
 use expect_test::{Expect, expect};
 

@@ -1,6 +1,6 @@
 //! The lint for lines that do not affect the outcome, and the comments that exempt setup lines.
 
-use crate::built_in::{redundant_lines};
+use crate::built_in::redundant_lines;
 use expect_test::{Expect, expect};
 
 /// Lints a three-node scenario whose host leaves.

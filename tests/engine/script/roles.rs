@@ -1,10 +1,10 @@
 //! Roles as the targets of actions.
 
-use consensus_lab_api::erased::{Erased};
+use crate::built_in::complete;
+use consensus_lab::scenario::read;
+use consensus_lab_api::erased::Erased;
 use consensus_lab_engine::scenario::{ScriptCursor, play, read_line, write_action, write_script};
-use crate::built_in::{complete};
-use consensus_lab::scenario::{read};
-use consensus_lab_sim::timeline::{Timeline};
+use consensus_lab_sim::timeline::Timeline;
 
 /// Raft after b has been elected.
 const ELECTED: &str = "protocol raft\nnodes a b c\nspacing 0ms\nat 100ms force no_leader at b\nrun 2s\n";

@@ -1,10 +1,10 @@
 //! Exporting a run as a script and replaying it gives the same run.
 
-use consensus_lab::protocol::pocket::{Socketed};
-use consensus_lab::protocol::watercraft::{WaterCraft};
-use consensus_lab_engine::scenario::{Next, ScriptCursor, play, write_action, write_script};
+use consensus_lab::protocol::pocket::Socketed;
+use consensus_lab::protocol::watercraft::WaterCraft;
 use consensus_lab::scenario::{Scenario, read};
-use consensus_lab_sim::schedule::{earliest};
+use consensus_lab_engine::scenario::{Next, ScriptCursor, play, write_action, write_script};
+use consensus_lab_sim::schedule::earliest;
 use consensus_lab_sim::timeline::{Line, Timeline};
 use proptest::prelude::*;
 use proptest::sample::Index;

@@ -1,8 +1,8 @@
 //! The tables that a script writes itself.
 
+use crate::built_in::diagnose_in_lab as diagnose;
+use consensus_lab::scenario::read;
 use consensus_lab_engine::lab::{WrittenTable, check_stories, written_tables};
-use crate::built_in::{diagnose_in_lab as diagnose};
-use consensus_lab::scenario::{read};
 
 /// Seven lines. a leads, c crashes, and then b does.
 const RUN: &str = "protocol raft\nnodes a b c\nrules ladder paper\nat 1s force no_leader at a\n\

@@ -1,6 +1,6 @@
 //! Loose script text that is played all the same, and gets at most a warning.
 
-use crate::built_in::{diagnose};
+use crate::built_in::diagnose;
 use consensus_lab::scenario::{measure, read};
 
 /// Asserts that the script ends as it declares, and returns the verdict's message.

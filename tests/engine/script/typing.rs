@@ -1,8 +1,8 @@
 //! Editor support: all diagnostics at once, and completions that the parser accepts.
 
-use consensus_lab_engine::scenario::{Completion, complete_with, diagnose_with};
-use consensus_lab::scenario::{Diagnostic, read};
 use crate::built_in::{complete, diagnose};
+use consensus_lab::scenario::{Diagnostic, read};
+use consensus_lab_engine::scenario::{Completion, complete_with, diagnose_with};
 use expect_test::{Expect, expect};
 use proptest::prelude::*;
 

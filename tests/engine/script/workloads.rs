@@ -1,8 +1,8 @@
 //! Requests that repeat: `every` and `cancel every`.
 
-use consensus_lab_api::erased::{Erased};
+use consensus_lab::scenario::read;
+use consensus_lab_api::erased::Erased;
 use consensus_lab_engine::scenario::{ScriptCursor, play, read_line, write_action, write_script};
-use consensus_lab::scenario::{read};
 use consensus_lab_sim::timeline::{Line, Position, Timeline};
 use consensus_lab_sim::world::{Action, REPEATS_MAX, REPETITIONS_MAX};
 

@@ -1,13 +1,12 @@
 //! The parser accepts everything that the writer produces: times, percentages, settings and actions of every protocol,
 //! with arbitrary values.
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab_sim::network::{MessageKind, Options, Trap, Treatment, read_percent, write_percent};
 use consensus_lab::node::{NodeId, ParamInfo, ParamSet, read_duration_ms, write_duration_ms};
-use consensus_lab::{protocol};
 use consensus_lab::scenario::{Scenario, read};
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Presentation;
 use consensus_lab_engine::scenario::{TIME_MS_MAX, play, read_line, write_action};
+use consensus_lab_sim::network::{MessageKind, Options, Trap, Treatment, read_percent, write_percent};
 use consensus_lab_sim::world::{Action, Chaos, CrashCause, World};
 use proptest::prelude::*;
 use proptest::sample::Index;

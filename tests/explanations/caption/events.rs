@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use consensus_lab_engine::lab::caption_statement::{Event, Source};
-use consensus_lab_sim::world::{Action};
+use consensus_lab_sim::world::Action;
 
 use super::facts::violates;
 use super::{Interval, first_frame, has_frame, last_frame};

@@ -1,10 +1,10 @@
 //! Checks that a step has the part that a fact names.
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_engine::lab::caption_statement::{Fact, Source};
 use consensus_lab::node::{Finding, NodeId};
-use consensus_lab_engine::scenario::{Claim};
-use consensus_lab_sim::world::{Action};
+use consensus_lab_api::erased::Erased;
+use consensus_lab_engine::lab::caption_statement::{Fact, Source};
+use consensus_lab_engine::scenario::Claim;
+use consensus_lab_sim::world::Action;
 
 use super::Interval;
 use crate::history::Frame;

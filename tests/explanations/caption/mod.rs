@@ -7,7 +7,7 @@ mod phrases;
 mod summary;
 mod wording;
 
-use consensus_lab_engine::lab::{Caption};
+use consensus_lab_engine::lab::Caption;
 use consensus_lab_engine::lab::caption_statement::{Event, Statement};
 
 use crate::history::{Frame, History};

@@ -6,13 +6,13 @@
 use std::collections::BTreeSet;
 use std::mem::discriminant;
 
-use consensus_lab_api::erased::{Erased};
+use consensus_lab::node::NodeId;
+use consensus_lab::view::Phrase;
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Presentation;
+use consensus_lab_api::view::Arg;
 use consensus_lab_engine::lab::caption_statement::{Event, Fact, Frequency, Source};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab::node::{NodeId};
-use consensus_lab_api::view::{Arg};
-use consensus_lab::view::{Phrase};
-use consensus_lab_sim::world::{Action};
+use consensus_lab_sim::world::Action;
 
 use super::{Interval, has_frame};
 use crate::faults::{is_fault, is_repair};

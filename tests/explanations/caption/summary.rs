@@ -1,11 +1,11 @@
 //! Checks what a caption says beside its events: absent nodes, lost messages, and the cells that changed.
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_engine::lab::caption_statement::{Absence, Change, Statement};
-use consensus_lab_engine::lab::frame::{contents};
-use consensus_lab_api::model::{Model};
 use consensus_lab::node::{Importance, NodeId};
-use consensus_lab_sim::world::{Status};
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Model;
+use consensus_lab_engine::lab::caption_statement::{Absence, Change, Statement};
+use consensus_lab_engine::lab::frame::contents;
+use consensus_lab_sim::world::Status;
 
 use super::facts::is_external;
 use super::{Interval, has_frame};

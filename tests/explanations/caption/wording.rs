@@ -1,8 +1,8 @@
 //! Ties the English of a caption to its statements: each clause is in the text, in its order and with its nodes and
 //! count, and the text has no count without a statement.
 
-use consensus_lab_engine::lab::caption_statement::{Event, Frequency, Statement};
 use consensus_lab_api::view::{Arg, Tense, Voice};
+use consensus_lab_engine::lab::caption_statement::{Event, Frequency, Statement};
 
 use super::Interval;
 use crate::report::{Check, Report, Verdict};

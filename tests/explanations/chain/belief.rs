@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab_api::erased::{Erased};
+use consensus_lab_api::erased::Erased;
 use consensus_lab_engine::lab::chain_statement::{Act, Line, Remark, StepFacts};
-use consensus_lab_sim::network::{Payload};
-use consensus_lab_sim::world::{Action};
+use consensus_lab_sim::network::Payload;
+use consensus_lab_sim::world::Action;
 
 use super::Chain;
 use crate::faults::{Condition, effects};

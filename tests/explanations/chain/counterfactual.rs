@@ -3,12 +3,14 @@
 
 use std::rc::Rc;
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_engine::lab::{ChainEvent};
-use consensus_lab_engine::lab::chain_statement::{Act, Aspect, Difference, Line, Remark, StepFacts, Stretch, Variation};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab::node::{fingerprint_of};
-use consensus_lab_engine::scenario::{Claim};
+use consensus_lab::node::fingerprint_of;
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Presentation;
+use consensus_lab_engine::lab::ChainEvent;
+use consensus_lab_engine::lab::chain_statement::{
+    Act, Aspect, Difference, Line, Remark, StepFacts, Stretch, Variation,
+};
+use consensus_lab_engine::scenario::Claim;
 
 use super::Chain;
 use super::remarks::own_frame;

@@ -1,6 +1,6 @@
 //! Checks the subjects of the lines: their steps, their order, what they merge and the times that they give.
 
-use consensus_lab_engine::lab::{ChainEvent};
+use consensus_lab_engine::lab::ChainEvent;
 use consensus_lab_engine::lab::chain_statement::{Line, StepFacts, Subject};
 
 use super::{Chain, steps};

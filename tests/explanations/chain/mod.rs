@@ -15,7 +15,7 @@ mod wording;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use consensus_lab_api::info::{PropertyInfo};
+use consensus_lab_api::info::PropertyInfo;
 use consensus_lab_engine::lab::chain_statement::{Line, StepFacts, Variation};
 use consensus_lab_engine::lab::{ChainEvent, Explanation};
 use consensus_lab_engine::scenario::{Claim, Expectation};

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use consensus_lab_api::erased::{Erased};
+use consensus_lab::node::Finding;
+use consensus_lab::scenario::read_with;
+use consensus_lab_api::erased::Erased;
 use consensus_lab_engine::lab::chain_statement::{Needs, Variation};
-use consensus_lab_sim::network::{Cause, Treatment};
-use consensus_lab::node::{Finding};
 use consensus_lab_engine::scenario::{Claim, Judge, Next, ScriptCursor, When};
-use consensus_lab::scenario::{read_with};
-use consensus_lab_sim::timeline::{Timeline};
-use consensus_lab_sim::world::{Action};
+use consensus_lab_sim::network::{Cause, Treatment};
+use consensus_lab_sim::timeline::Timeline;
+use consensus_lab_sim::world::Action;
 
 use super::Chain;
 use super::counterfactual::covers_failure;

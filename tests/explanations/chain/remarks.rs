@@ -1,11 +1,11 @@
 //! Checks the remarks about the failing run itself: messages, counts, the ends of faults and warnings.
 
-use consensus_lab_api::erased::{Erased, Value};
-use consensus_lab_engine::lab::chain_statement::{Line, Remark};
-use consensus_lab_api::model::{Model};
-use consensus_lab_sim::network::{Cause, Envelope};
 use consensus_lab::node::{Importance, NodeId};
-use consensus_lab_engine::scenario::{config_warnings};
+use consensus_lab_api::erased::{Erased, Value};
+use consensus_lab_api::model::Model;
+use consensus_lab_engine::lab::chain_statement::{Line, Remark};
+use consensus_lab_engine::scenario::config_warnings;
+use consensus_lab_sim::network::{Cause, Envelope};
 
 use super::Chain;
 use crate::faults::endings;

@@ -1,14 +1,14 @@
 //! Checks the rows of a failure: each is true of the run, together they violate the property, none can be left out, and
 //! the chain tells no other step of a node. Necessity is not checked for a step that may matter only through the time at which a timer is due.
 
-use consensus_lab_api::erased::{Erased, Value};
-use consensus_lab_engine::lab::failure_step::{FailureStep, Field, InputKind, StepsKind};
-use consensus_lab_engine::lab::words::{envelope_words};
-use consensus_lab_api::model::{Model, Presentation};
-use consensus_lab_sim::network::{Cause, Envelope};
 use consensus_lab::node::{Finding, Importance, NodeId};
-use consensus_lab_engine::scenario::{showing};
-use consensus_lab_sim::timeline::{Cursor};
+use consensus_lab_api::erased::{Erased, Value};
+use consensus_lab_api::model::{Model, Presentation};
+use consensus_lab_engine::lab::failure_step::{FailureStep, Field, InputKind, StepsKind};
+use consensus_lab_engine::lab::words::envelope_words;
+use consensus_lab_engine::scenario::showing;
+use consensus_lab_sim::network::{Cause, Envelope};
+use consensus_lab_sim::timeline::Cursor;
 use consensus_lab_sim::world::{Action, Step, World};
 
 use super::Chain;

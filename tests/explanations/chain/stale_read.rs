@@ -1,9 +1,9 @@
 //! Checks the chain of a stale read: it shows an operation that the read contradicts, and if it shows a write of the
 //! value that was read, the reader can have got that one. Only histories of plain reads and writes are understood.
 
-use consensus_lab_api::erased::{Erased, Value};
-use consensus_lab_api::model::{Presentation};
 use consensus_lab::node::{Answer, Event, NodeId};
+use consensus_lab_api::erased::{Erased, Value};
+use consensus_lab_api::model::Presentation;
 
 use super::Chain;
 use crate::report::{Check, Report, Verdict};

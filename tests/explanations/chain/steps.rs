@@ -1,9 +1,9 @@
 //! Checks what is said of one step, and whether a step of another run does the same.
 
-use consensus_lab_api::erased::{Erased};
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Presentation;
 use consensus_lab_engine::lab::chain_statement::{Act, StepFacts};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab_sim::network::{Payload};
+use consensus_lab_sim::network::Payload;
 
 use crate::history::{Frame, History, Trigger, plain};
 use crate::report::Verdict;

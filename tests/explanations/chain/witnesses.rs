@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use consensus_lab_api::info::{PropertyKind};
 use consensus_lab::node::{Finding, NodeId};
+use consensus_lab_api::info::PropertyKind;
 
 use super::Chain;
 use crate::report::{Check, Report, Verdict};

@@ -1,12 +1,12 @@
 //! Ties the English of an explanation to its statements: their nodes, counts and times are in the text, and the text
 //! has no count or section without a statement.
 
-use consensus_lab_api::erased::{Erased};
-use consensus_lab_engine::lab::{ChainEvent};
-use consensus_lab_engine::lab::chain_statement::{Act, Difference, Line, Remark, StepFacts, Subject};
-use consensus_lab_api::model::{Presentation};
-use consensus_lab::node::{NodeId};
+use consensus_lab::node::NodeId;
+use consensus_lab_api::erased::Erased;
+use consensus_lab_api::model::Presentation;
 use consensus_lab_api::view::{Tense, Voice};
+use consensus_lab_engine::lab::ChainEvent;
+use consensus_lab_engine::lab::chain_statement::{Act, Difference, Line, Remark, StepFacts, Subject};
 
 use super::Chain;
 use crate::report::{Check, Report, Verdict};

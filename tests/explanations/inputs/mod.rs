@@ -9,7 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use consensus_lab::{Registry};
+use consensus_lab::Registry;
 use consensus_lab_plugin::{Interpreter, Loader};
 
 fn root() -> &'static Path {

@@ -1,6 +1,6 @@
 //! The plug-ins with planted bugs. `witnesses/RULE.txt` shows the bug that switching off `RULE` plants.
 
-use consensus_lab::{Registry};
+use consensus_lab::Registry;
 use consensus_lab_engine::lab::checker::{Query, Search};
 
 use super::random::{draw, seeds};

@@ -5,7 +5,7 @@ use std::env;
 use std::ops::Range;
 
 use consensus_lab_engine::lab::swarm::{self, Profile, Swarm};
-use consensus_lab_sim::network::{SimRng};
+use consensus_lab_sim::network::SimRng;
 
 use super::{root, text_of};
 use crate::report::{Check, Report};

@@ -1,8 +1,8 @@
 //! The screens of the tours: each chapter where it opens, and after its button. This follows `www/run/guides/tour.js`, and
 //! `xtask/build/tours.mjs` describes the files.
 
-use consensus_lab_engine::lab::{Found, Job, Moment};
 use consensus_lab::lab::{Lab, Limits, Unit};
+use consensus_lab_engine::lab::{Found, Job, Moment};
 
 use super::{files_in, name_of, root, text_of};
 use crate::report::{Check, Report};

@@ -2,7 +2,9 @@
 //! protocol relies on.
 
 use consensus_lab::collections::{SortedMap, SortedSet};
-use consensus_lab::node::{Connection, Context, Delay, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, Requirement, Roster};
+use consensus_lab::node::{
+    Connection, Context, Delay, Effects, Event, Finding, KeyFields, NodeId, Property, Protocol, Requirement, Roster,
+};
 use consensus_lab::view::{Describe, Description, RequestForm, RequestFormat, Workload};
 use serde::{Deserialize, Serialize};
 

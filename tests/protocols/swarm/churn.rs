@@ -2,8 +2,8 @@
 
 use std::process::Command;
 
-use consensus_lab_engine::lab::swarm::{ChurnPace, Judged, Profile, Reason};
 use consensus_lab::scenario::{measure, read};
+use consensus_lab_engine::lab::swarm::{ChurnPace, Judged, Profile, Reason};
 
 use super::{REGISTRY, swarm, violation};
 

@@ -3,10 +3,10 @@
 use std::fs;
 use std::path::Path;
 
-use consensus_lab_engine::lab::swarm::{Profile, Swarm, run};
-use consensus_lab::protocol::{MODULES};
+use consensus_lab::protocol::MODULES;
 use consensus_lab::scenario::{measure, read};
-use consensus_lab::view::{Workload};
+use consensus_lab::view::Workload;
+use consensus_lab_engine::lab::swarm::{Profile, Swarm, run};
 
 use super::{REGISTRY, assert_finds, assert_holds, shrunk, swarm, violation};
 

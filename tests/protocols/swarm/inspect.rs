@@ -1,11 +1,11 @@
 //! Plays the driver's scripts with the protocol's own types, for checks of state that no script can express.
 
-use consensus_lab_engine::lab::swarm::{Swarm, Violation, shrink_by};
 use consensus_lab::node::{Finding, NodeId, Protocol};
+use consensus_lab::scenario::read_with;
+use consensus_lab::view::Describe;
+use consensus_lab_engine::lab::swarm::{Swarm, Violation, shrink_by};
 use consensus_lab_engine::scenario::{Judge, Next, ScriptCursor};
-use consensus_lab::scenario::{read_with};
 use consensus_lab_sim::timeline::{Cursor, Timeline};
-use consensus_lab::view::{Describe};
 use consensus_lab_sim::world::{Action, World};
 
 use super::REGISTRY;

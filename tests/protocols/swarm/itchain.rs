@@ -1,9 +1,9 @@
 //! it-chain with at most one node down, with nodes that join, and with a leader that equivocates.
 
+use consensus_lab::protocol::itchain::ItChain;
+use consensus_lab::view::Workload;
 use consensus_lab_engine::lab::swarm::{Profile, Swarm};
-use consensus_lab::protocol::itchain::{ItChain};
-use consensus_lab::view::{Workload};
-use consensus_lab_sim::world::{World};
+use consensus_lab_sim::world::World;
 
 use super::inspect::{inspect, states};
 use super::{assert_finds, assert_holds, swarm};

@@ -14,11 +14,11 @@ mod sockets;
 
 use std::sync::LazyLock;
 
-use consensus_lab_engine::lab::swarm::{Profile, Swarm, Violation, run, shrink};
-use consensus_lab::protocol::pocket::{Socketed};
+use consensus_lab::Registry;
+use consensus_lab::protocol::pocket::Socketed;
 use consensus_lab::protocol::{Module, Transport};
-use consensus_lab_api::registry::{Registration};
-use consensus_lab::{Registry};
+use consensus_lab_api::registry::Registration;
+use consensus_lab_engine::lab::swarm::{Profile, Swarm, Violation, run, shrink};
 
 use crate::shipped::registry;
 use caller::Caller;

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use consensus_lab::node::{Answer, NodeId};
+use consensus_lab::protocol::raft::{Raft, Request, Role, State, Timer};
+use consensus_lab::scenario::read;
+use consensus_lab::view::Workload;
 use consensus_lab_check::random_run::{Clients, RandomRun, Violation};
 use consensus_lab_engine::lab::swarm::{Profile, Swarm};
-use consensus_lab::node::{Answer, NodeId};
-use consensus_lab_raft::{Progress};
-use consensus_lab::protocol::raft::{Raft, Request, Role, State, Timer};
 use consensus_lab_engine::scenario::{self};
-use consensus_lab::scenario::{read};
+use consensus_lab_raft::Progress;
 use consensus_lab_sim::schedule::{Chaos, Faults, Weights};
-use consensus_lab_sim::timeline::{Cursor};
-use consensus_lab::view::{Workload};
+use consensus_lab_sim::timeline::Cursor;
 use consensus_lab_sim::world::{Action, CrashCause, Status, World};
 
 use super::inspect::{Inspector, inspect, play, states};

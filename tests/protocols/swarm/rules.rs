@@ -7,9 +7,9 @@
 use std::fs;
 use std::path::Path;
 
-use consensus_lab_api::info::{PropertyKind};
+use consensus_lab::protocol::Transport;
+use consensus_lab_api::info::PropertyKind;
 use consensus_lab_engine::lab::swarm::{Profile, vary};
-use consensus_lab::protocol::{Transport};
 use serde_json::{Map, Value};
 
 use super::{REGISTRY, swarm, violation};

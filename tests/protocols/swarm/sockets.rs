@@ -3,13 +3,13 @@
 
 use std::collections::HashSet;
 
-use consensus_lab_engine::lab::swarm::{Profile, Swarm};
 use consensus_lab::node::{Connection, Event, NodeId};
 use consensus_lab::protocol::pocket::{Order, Pocket, Request, Socketed};
-use consensus_lab::protocol::raft::{Raft};
-use consensus_lab_sim::timeline::{Cursor};
-use consensus_lab::view::{Workload};
-use consensus_lab_sim::world::{World};
+use consensus_lab::protocol::raft::Raft;
+use consensus_lab::view::Workload;
+use consensus_lab_engine::lab::swarm::{Profile, Swarm};
+use consensus_lab_sim::timeline::Cursor;
+use consensus_lab_sim::world::World;
 
 use super::caller::{Caller, State};
 use super::inspect::{Inspector, inspect, states};

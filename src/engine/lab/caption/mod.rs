@@ -72,25 +72,18 @@ pub struct Caption {
     /// The number of steps between the two frames.
     pub steps: usize,
     /// The ids of the columns that the headline is about, the most important first.
-    #[doc(hidden)]
     pub columns: Vec<&'static str>,
     /// The label of its table, unless that is an ordinary one.
-    #[doc(hidden)]
     pub highlight: Option<Highlight>,
     /// Whether one of its steps answers a client.
-    #[doc(hidden)]
     pub has_answer: bool,
     /// The sentence of the text that names the property that the headline violates, or empty.
-    #[doc(hidden)]
     pub violates: String,
     /// The messages that the text is about.
-    #[doc(hidden)]
     pub messages: Vec<(EnvelopeInfo, MessageStyle)>,
     /// The events between the two frames, each with its time. It is empty if the caption tells them all.
-    #[doc(hidden)]
     pub events: Vec<String>,
     /// What the headline and the text claim. It is empty for a recording, whose sentences are quoted.
-    #[doc(hidden)]
     #[serde(skip)]
     #[cfg_attr(feature = "typescript", ts(skip))]
     pub statements: Vec<Statement>,

@@ -39,7 +39,6 @@ pub struct Health {
     /// What a client can expect.
     pub status: HealthStatus,
     /// The status as readers see it. A working cluster is `Unsafe` while it violates an invariant.
-    #[doc(hidden)]
     pub label: &'static str,
     /// A few words, without a full stop.
     pub headline: String,

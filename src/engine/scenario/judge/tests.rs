@@ -66,7 +66,8 @@ fn the_earliest_failed_expectation_gives_the_failure_frame() {
 fn watched(scenario: &Scenario, words: &str) -> Vec<bool> {
     let mut timeline = play::<Erased>(scenario, 1).expect("the scenario runs").timeline;
     let mut watch =
-        Watch::read::<consensus_lab_raft::Raft>(timeline.world().roster(), words).expect("the condition is valid");
+        Watch::read(&crate::info::ProtocolInfo::of::<consensus_lab_raft::Raft>(), timeline.world().roster(), words)
+            .expect("the condition is valid");
     let frames = 0..=timeline.branch().last();
     let see = |frame| {
         timeline.seek(frame);

@@ -21,8 +21,8 @@ const SHRINK_TRIES_MAX: usize = 60;
 const TURNS: [ChurnPace; 4] = [ChurnPace::Wild, ChurnPace::Steady, ChurnPace::Wild, ChurnPace::Brisk];
 
 /// How fast peers come and go.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum ChurnPace {
     Wild,
     Steady,
@@ -30,6 +30,7 @@ pub enum ChurnPace {
 }
 
 impl ChurnPace {
+    /// Every pace.
     pub const ALL: [Self; 3] = [Self::Wild, Self::Steady, Self::Brisk];
 
     /// Its name among the fault profiles.
@@ -41,6 +42,7 @@ impl ChurnPace {
         }
     }
 
+    /// Its description in the command line's help.
     pub fn help(self) -> &'static str {
         match self {
             Self::Wild => "peers join and leave at any pace, among crashes and partitions",
@@ -61,7 +63,6 @@ impl ChurnPace {
 
 impl Swarm {
     /// Whether the protocol promises to go on while peers come and go.
-    #[doc(hidden)]
     pub fn has_churn(&self) -> bool {
         self.tolerance().churn.is_some()
     }
@@ -70,7 +71,6 @@ impl Swarm {
     ///
     /// # Errors
     /// The protocol makes no such promise, or the rules are invalid.
-    #[doc(hidden)]
     pub fn churn(
         &self,
         registry: &Registry,
@@ -92,7 +92,6 @@ impl Swarm {
 
     /// As [`judge`](Self::judge), and with the default profile the churn test can make the seed fail too. The page
     /// searches only plug-ins, which have no such test, and so need not load it.
-    #[doc(hidden)]
     pub fn judge_with_churn(&self, registry: &Registry, seed: u64, should_shrink: bool) -> Result<Judged, Diagnostic> {
         let judged = self.judge(registry, seed, should_shrink)?;
         if judged.outcome.violation().is_some() || self.profile != Profile::MIXED || !self.has_churn() {

@@ -29,7 +29,6 @@ impl Swarm {
     ///
     /// # Errors
     /// The rules, or a line of the protocol's workload or proof, are invalid.
-    #[doc(hidden)]
     pub fn recovery(&self, registry: &Registry, seed: u64, should_shrink: bool) -> Result<Judged, Diagnostic> {
         self.play_recovery(registry, Plan::draw(self, seed), should_shrink)
     }

@@ -127,7 +127,6 @@ impl Trial {
     }
 
     /// Runs the trial. A script that cannot be played is a failure.
-    #[doc(hidden)]
     pub fn judge_with(&self, registry: &Registry) -> Judged {
         let (header, body) = write(self, registry).unzip();
         let body = body.unwrap_or_default();

@@ -29,7 +29,6 @@ use play::{Ending, Habit, Stall, play};
 pub use walked::{ClientRequests, WalkedRun};
 
 /// A run that looks wrong and breaks no promise: a stall, or a failure that needs a repeated value.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[non_exhaustive]

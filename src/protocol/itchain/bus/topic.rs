@@ -11,8 +11,8 @@ use crate::message::{Leader, Message, Request};
 use crate::node::{Connection, NodeId};
 
 /// An independent part of a node.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "a variant without a comment is what its name says")]
 pub enum Component {
     Api,
     Gateway,
@@ -84,7 +84,6 @@ pub enum Topic {
 }
 
 /// A topic without its payload.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum TopicName {
     ConnectionCreated,

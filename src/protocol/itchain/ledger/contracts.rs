@@ -18,7 +18,6 @@ pub const ACCOUNT_CHARS_MAX: usize = 24;
 pub const FAILURES_MAX: usize = 8;
 
 /// Why a transaction or a query failed. A block with a failed transaction is still stored.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum ContractError {

@@ -15,7 +15,6 @@ use super::stored;
 use super::transaction::{Transaction, TransactionId};
 
 /// A node's most recent vote for a leader, with its term.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Ballot {
     pub term: Term,
@@ -36,7 +35,6 @@ impl Ballot {
 }
 
 /// A node's last Prevote and its lock, which constrain its later votes.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Promise {
     /// Its last Prevote, with the block.

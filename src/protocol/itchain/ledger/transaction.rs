@@ -15,7 +15,6 @@ pub const TRANSACTION_BYTES_MAX: usize = 1_024;
 pub const ARGUMENTS_MAX: usize = 16;
 
 /// A sortable id: the publishing node and its serial number for the transaction, starting at 1.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct TransactionId {
     pub publisher: NodeId,

@@ -16,10 +16,8 @@ use strum::VariantNames;
 
 use crate::node::Roster;
 use crate::view::{
-    Describe, Description, Domain, Evidence, MessageFormat,
-    MessageStyle, Narration, Narrator, NodeView, PeerDiscovery, Proof, RealTime, Receipt,
-    RequestForm, RequestFormat, RequestInfo, RoleInfo, RuntimeTraits,
-    TimerFormat,
+    Describe, Description, Domain, Evidence, MessageFormat, MessageStyle, Narration, Narrator, NodeView, PeerDiscovery,
+    Proof, RealTime, Receipt, RequestForm, RequestFormat, RequestInfo, RoleInfo, RuntimeTraits, TimerFormat,
 };
 use crate::{ItChain, Message, Note, Params, Request, State, Timer, properties};
 

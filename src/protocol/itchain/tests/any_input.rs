@@ -228,7 +228,11 @@ fn handle(bench: &mut Bench, event: &Event<ItChain>) {
         match effect {
             Effect::Save(write) => bench.disk.apply(write.clone()),
             Effect::Note(note) => {
-                assert!(!crate::presentation::narration::narrate(note, None, &bench.ctx.roster).sentence(bench.ctx.me, &bench.ctx.roster).is_empty());
+                assert!(
+                    !crate::presentation::narration::narrate(note, None, &bench.ctx.roster)
+                        .sentence(bench.ctx.me, &bench.ctx.roster)
+                        .is_empty()
+                );
             }
             Effect::Send { to, message, .. } => {
                 assert!(*to != bench.ctx.me, "the node sends itself a message");

@@ -16,9 +16,10 @@ fn the_explanation_names_the_topic_and_who_consumed_it() {
     let words: Vec<String> = effects
         .iter()
         .filter_map(|effect| match effect {
-            crate::node::Effect::Note(note @ Note::Consumed { .. }) => {
-                Some(crate::presentation::narration::narrate(note, None, &bench.ctx.roster).sentence(bench.ctx.me, &bench.ctx.roster))
-            }
+            crate::node::Effect::Note(note @ Note::Consumed { .. }) => Some(
+                crate::presentation::narration::narrate(note, None, &bench.ctx.roster)
+                    .sentence(bench.ctx.me, &bench.ctx.roster),
+            ),
             _ => None,
         })
         .collect();

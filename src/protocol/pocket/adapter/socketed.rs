@@ -120,9 +120,9 @@ pub enum Request<P: Protocol> {
 }
 
 /// A note from either layer.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(bound = "")]
+#[expect(missing_docs, reason = "the narration says what each note means")]
 pub enum Note<P: Protocol> {
     Net(NetNote),
     Inner(P::Note),

@@ -41,7 +41,6 @@ pub use types::{
     WriteReason,
 };
 
-#[doc(hidden)]
 pub use self::{
     recent::Recent as Record,
     types::{QueuedWrite as Job, ReceivedPacket as Heard, WAITING_BYTES_MAX, WriteReason as Errand},

@@ -20,8 +20,9 @@ use crate::adapter::{self, static_cache};
 use crate::net::note::BroadcastNote;
 use crate::node::{self, Roster};
 use crate::view::{
-    Column, ComputedLists, Describe, Description, Domain, Evidence, KeyValueModel, MessageFormat, MessageStyle, Narration, Narrator, NodeView, Obstacle, RealTime, Receipt, Relation, RequestForm, RequestFormat, RequestInfo, RoundTrips,
-    RuntimeTraits, SearchStart, Sheet, TextLimit, TimerFormat, Warning, lists,
+    Column, ComputedLists, Describe, Description, Domain, Evidence, KeyValueModel, MessageFormat, MessageStyle,
+    Narration, Narrator, NodeView, Obstacle, RealTime, Receipt, Relation, RequestForm, RequestFormat, RequestInfo,
+    RoundTrips, RuntimeTraits, SearchStart, Sheet, TextLimit, TimerFormat, Warning, lists,
 };
 use crate::wire::Wire;
 use crate::wire::decoded::{self, Decoded, decode};
@@ -318,9 +319,9 @@ impl<P: Describe> RealTime<Socketed<P>> for Runtime {
 const NO_MESSAGE: &str = "NoMessage";
 
 fn kind<P: Describe>(message: &Wire) -> &'static str {
-        let decoded = decode(message);
-        decoded::kind(&decoded)
-            .unwrap_or_else(|| carried::<P>(&decoded).map_or("BYTES", |message| P::DESCRIPTION.messages.kind(&message)))
+    let decoded = decode(message);
+    decoded::kind(&decoded)
+        .unwrap_or_else(|| carried::<P>(&decoded).map_or("BYTES", |message| P::DESCRIPTION.messages.kind(&message)))
 }
 
 /// The consensus message in a wire message, if it contains exactly one.

@@ -84,9 +84,9 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::message::AppendEntriesResponse;
     use crate::node::NodeId;
     use crate::note::Note;
-    use crate::message::AppendEntriesResponse;
     use crate::view::{Describe, Pace};
     use crate::{Params, Raft, Rules};
     use consensus_lab_testing::bench::{roster, rules_without};
@@ -95,7 +95,10 @@ mod tests {
 
     /// Asserts the sentence for a note of the first node, n0.
     fn assert_sentence(note: Note, words: &str) {
-        assert_eq!(explain(&note, NodeId(0), &roster(9)), words);
+        assert_eq!(
+            crate::presentation::narration::narrate(&note, None, &roster(9)).sentence(NodeId(0), &roster(9)),
+            words
+        );
     }
 
     #[test]

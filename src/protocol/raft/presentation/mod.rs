@@ -18,9 +18,8 @@ use strum::VariantNames;
 use crate::clients::response::is_mismatch;
 use crate::node::Roster;
 use crate::view::{
-    Describe, Description, Domain, Evidence, KeyValueModel, MessageFormat,
-    MessageStyle, Narration, Narrator, NodeView, Obstacle, Proof, RealTime, Receipt,
-    RequestForm, RequestFormat, RequestInfo, RoleInfo, RuntimeTraits, TimerFormat,
+    Describe, Description, Domain, Evidence, KeyValueModel, MessageFormat, MessageStyle, Narration, Narrator, NodeView,
+    Obstacle, Proof, RealTime, Receipt, RequestForm, RequestFormat, RequestInfo, RoleInfo, RuntimeTraits, TimerFormat,
 };
 use crate::{Message, Note, Params, Raft, Request, RequestVote, RequestVoteResponse, State, Timer, properties};
 

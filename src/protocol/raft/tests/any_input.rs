@@ -180,7 +180,11 @@ fn handle(bench: &mut Bench, event: &Event<Raft>) {
             bench.disk.apply(write.clone());
         }
         if let Effect::Note(note) = effect {
-            assert!(!crate::presentation::narration::narrate(note, None, &bench.ctx.roster).sentence(bench.ctx.me, &bench.ctx.roster).is_empty());
+            assert!(
+                !crate::presentation::narration::narrate(note, None, &bench.ctx.roster)
+                    .sentence(bench.ctx.me, &bench.ctx.roster)
+                    .is_empty()
+            );
         }
     }
     bench.state = state;

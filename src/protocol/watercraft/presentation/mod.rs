@@ -15,9 +15,9 @@ use strum::VariantNames;
 
 use crate::node::Roster;
 use crate::view::{
-    Describe, Description, Domain, Evidence, MessageFormat, MessageStyle,
-    Narration, Narrator, NodeView, Obstacle, PeerDiscovery, Proof, RealTime, Receipt,
-    RequestForm, RequestFormat, RequestInfo, RoleInfo, RuntimeTraits, TimerFormat,
+    Describe, Description, Domain, Evidence, MessageFormat, MessageStyle, Narration, Narrator, NodeView, Obstacle,
+    PeerDiscovery, Proof, RealTime, Receipt, RequestForm, RequestFormat, RequestInfo, RoleInfo, RuntimeTraits,
+    TimerFormat,
 };
 use crate::{Message, Note, Params, Request, State, Timer, WaterCraft, properties};
 
