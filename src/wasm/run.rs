@@ -57,6 +57,15 @@ macro_rules! export_core {
             )
         }
 
+        /// Prepares a script of the user's own plug-in, which may be a failure that `test` has saved.
+        #[wasm_bindgen(js_name = restoreFailure, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn restore_failure(script: &str) -> Result<String, JsValue> {
+            if const { !$reads_scripts } {
+                return Err(only_traces());
+            }
+            Ok(lab::stored::restore_failure(script))
+        }
+
         /// A script as data. It is not validated.
         #[wasm_bindgen(js_name = parseScript, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn parse_script(script: &str) -> Result<JsValue, JsValue> {

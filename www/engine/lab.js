@@ -169,10 +169,11 @@ async function openWith(script, options) {
   };
   const { settings } = options;
   const isStored = settings !== undefined && settings !== '' && isScript(text);
+  const plain = () => (plugin && !plugin.source.shipped ? guarded(() => loaded.glue.restoreFailure(text)) : text);
   /** @type {{script: string, warnings: string[]}} */
   const restored = isStored
     ? guarded(() => loaded.glue.restoreScript(text, settings, options.seed))
-    : { script: text, warnings: [] };
+    : { script: plain(), warnings: [] };
   // A custom core may panic or hang, and a stranger's plug-in may be slow on purpose, so their hosts always take a step
   // first. Other protocols run ahead of their workers, and need no hosts without them.
   const isTrusted = !own && !plugin?.source.from;

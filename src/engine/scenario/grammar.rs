@@ -746,7 +746,9 @@ mod tests {
                 assert!(!BEFORE_COLUMNS.contains(column), "{}: {column}", card.module.key);
             }
             for form in vocabulary.requests {
-                assert!(!is_verb(form.verb) && form.verb != "at", "{}: {}", card.module.key, form.verb);
+                // The common action is `cancel every`.
+                let is_reserved = is_verb(form.verb) && form.verb != "cancel";
+                assert!(!is_reserved && form.verb != "at", "{}: {}", card.module.key, form.verb);
             }
             for kind in vocabulary.kinds {
                 let is_one_word = !kind.contains(char::is_whitespace);

@@ -30,6 +30,14 @@ fn sent(lines: &str) -> Vec<String> {
 }
 
 #[test]
+fn a_request_called_cancel_leaves_cancel_every_to_the_workloads() {
+    let script = |action: &str| consensus_lab::scenario::read(&format!("protocol pocket\nnodes a b\nat 1s {action}"));
+    assert!(script("cancel every").is_ok());
+    let error = script("cancel x y z at a").expect_err("the request has another form");
+    assert!(!error.message.contains("every"), "{error}");
+}
+
+#[test]
 fn a_request_repeats_until_its_end_or_that_of_the_run() {
     assert_eq!(sent("every 2s write x={n} to leader"), ["2000 write x=1 at b", "4000 write x=2 at b"]);
     assert_eq!(sent("at 1s every 500ms read x at a for 1s"), ["1500 read x at a", "2000 read x at a"]);

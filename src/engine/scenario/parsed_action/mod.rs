@@ -144,7 +144,9 @@ impl<'k> Known<'k> {
     /// Parses an action, which must extend to the end of the line.
     pub fn parse_action<'a, P: Model>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a, P>, Diagnostic> {
         let verb = words.peek().ok_or_else(|| Diagnostic::plain("Expected an action."))?;
-        if !is_verb(verb.text) {
+        // Only `cancel every` is a common action, so any other error after `cancel` is that of the request.
+        let is_other_cancel = verb.text == "cancel" && words.rest().get(1).is_none_or(|next| next.text != "every");
+        if !is_verb(verb.text) || (is_other_cancel && self.is_request(verb.text)) {
             return self.request(words, false);
         }
         let mut as_request = words.clone();

@@ -16,13 +16,13 @@ mod tests;
 
 use serde::Serialize;
 
-use super::DIAGNOSTICS_MAX;
 use super::diagnostic::{Diagnostic, quoted};
 use super::expectation::BROKEN_MARK;
 use super::grammar::read_with;
 use super::lexer::{without_bom, without_comment};
 use super::plan::Scenario;
 use super::vocabulary::Vocabulary;
+use super::{DIAGNOSTICS_MAX, TEXT_BYTES_MAX};
 use crate::module::Module;
 use crate::registry::Registry;
 pub use old_words::restore_action;
@@ -122,6 +122,10 @@ pub fn restore_words(registry: &Registry, script: &str) -> String {
 
 /// Prepares the saved failure of a plug-in. Its lines keep their numbers, since messages refer to the user's file.
 pub fn restore_failure(script: &str) -> String {
+    // The parser refuses a longer script, and taking one apart could exhaust the memory.
+    if script.len() > TEXT_BYTES_MAX {
+        return script.to_owned();
+    }
     match origin::missing_mark(script) {
         Some(mark) => format!("{}\n{mark}", script.trim_end()),
         None => script.to_owned(),

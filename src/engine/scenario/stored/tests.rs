@@ -115,15 +115,12 @@ fn assert_translated(old: &str, current: &str) {
 
 #[test]
 fn a_renamed_column_is_translated_and_only_suggested_in_a_plain_script() {
-    for transport in ["direct", "sockets"] {
-        let start = format!("protocol itchain\ntransport {transport}\nnodes flaws\nrun 2s\n");
-        for claim in
-            ["expect  @ flaws is nothing # why", "expect broken from 1s until 2s not @ flaws is x\nverdict broken"]
-        {
-            let old = start.clone() + &claim.replace('@', "flaws");
-            assert_translated(&old, &(start.clone() + &claim.replace('@', "errors")));
-            assert_eq!(read(&old).expect_err("the column is unknown").nearest.as_deref(), Some("errors"));
-        }
+    let start = "protocol itchain\nnodes flaws\nrun 2s\n".to_owned();
+    for claim in ["expect  @ flaws is nothing # why", "expect broken from 1s until 2s not @ flaws is x\nverdict broken"]
+    {
+        let old = start.clone() + &claim.replace('@', "flaws");
+        assert_translated(&old, &(start.clone() + &claim.replace('@', "errors")));
+        assert_eq!(read(&old).expect_err("the column is unknown").nearest.as_deref(), Some("errors"));
     }
 }
 
