@@ -41,7 +41,7 @@ impl<P: Protocol> From<&Property<P>> for PropertyInfo {
     fn from(property: &Property<P>) -> Self {
         let kind = match property.demand {
             Requirement::Always => PropertyKind::Safety,
-            Requirement::Settles(_) => PropertyKind::Liveness,
+            Requirement::Eventually(_) => PropertyKind::Liveness,
             Requirement::Serves(_) => PropertyKind::Availability,
         };
         Self { id: property.id, title: property.title, help: property.help, kind }
@@ -145,11 +145,11 @@ impl ProtocolInfo {
             workload: P::DESCRIPTION.workload,
             kinds: P::DESCRIPTION.messages.kinds(),
             note_kinds: P::DESCRIPTION.notes.note_kinds(),
-            rules: P::Rules::cards(),
+            rules: P::Rules::infos(),
             own_len: P::Rules::own_len(),
             presets: P::Rules::presets(),
             group_of: P::Rules::group_of,
-            params: params.cards(),
+            params: params.infos(),
             try_param: |id, value| P::Params::default().set(id, value),
             try_request: |words, roster| {
                 P::DESCRIPTION

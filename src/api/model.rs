@@ -93,8 +93,8 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn is_on(rules: &Self::Rules, index: usize) -> bool;
     /// See [`RuleSet::switch`].
     fn switch(rules: &mut Self::Rules, index: usize, is_on: bool);
-    /// See [`ParamSet::cards`].
-    fn param_cards(params: &Self::Params) -> Vec<ParamInfo>;
+    /// See [`ParamSet::infos`].
+    fn param_infos(params: &Self::Params) -> Vec<ParamInfo>;
     /// See [`ParamSet::set`].
     ///
     /// # Errors
@@ -179,10 +179,10 @@ impl<P: Protocol> Model for P {
         disk.apply(write);
     }
     fn rule_count(_: &P::Rules) -> usize {
-        P::Rules::cards().len()
+        P::Rules::infos().len()
     }
     fn rule_name(_: &P::Rules, index: usize) -> RuleName {
-        RuleName { protocol: None, id: P::Rules::cards()[index].id }
+        RuleName { protocol: None, id: P::Rules::infos()[index].id }
     }
     fn reads_clock(rules: &P::Rules) -> bool {
         P::reads_clock(rules)
@@ -199,8 +199,8 @@ impl<P: Protocol> Model for P {
     fn switch(rules: &mut P::Rules, index: usize, is_on: bool) {
         rules.switch(index, is_on);
     }
-    fn param_cards(params: &P::Params) -> Vec<ParamInfo> {
-        params.cards()
+    fn param_infos(params: &P::Params) -> Vec<ParamInfo> {
+        params.infos()
     }
     fn set_param(params: &mut P::Params, id: &str, value: &str) -> Result<(), ParamError> {
         params.set(id, value)
@@ -232,7 +232,7 @@ impl<P: Protocol> Model for P {
     fn timeout_ms(params: &P::Params, property: usize) -> u64 {
         match P::properties()[property].demand {
             Requirement::Always => 0,
-            Requirement::Settles(within) | Requirement::Serves(within) => within(params),
+            Requirement::Eventually(within) | Requirement::Serves(within) => within(params),
         }
     }
     fn is_reached(cluster: ClusterView<'_, P>, condition: usize) -> bool {

@@ -65,12 +65,12 @@ impl Registration {
         Self { info: Some(Arc::new(info)), ..Self::new::<P>(module) }
     }
 
-    /// A module that is loaded when something first names it. [`Registry::cards`] leaves it out.
+    /// A module that is loaded when something first names it. [`Registry::summaries`] leaves it out.
     pub fn deferred(module: &'static Module, deferred: Arc<dyn Deferred>) -> Self {
         Self { deferred: Some(deferred), ..Self::absent(module) }
     }
 
-    fn card(&self) -> Option<ProtocolSummary> {
+    fn summary(&self) -> Option<ProtocolSummary> {
         let ProtocolInfo { title, summary, welcome, .. } = **self.info.as_ref()?;
         Some(ProtocolSummary { module: self.module, title, summary, welcome })
     }
@@ -125,13 +125,13 @@ impl Registry {
     }
 
     /// A summary of each module that is present.
-    pub fn cards(&self) -> Vec<ProtocolSummary> {
-        self.0.iter().filter_map(Registration::card).collect()
+    pub fn summaries(&self) -> Vec<ProtocolSummary> {
+        self.0.iter().filter_map(Registration::summary).collect()
     }
 
     /// The summary of the module with this key, if it is present or can be loaded.
-    pub fn card(&self, module: &str) -> Option<ProtocolSummary> {
-        self.find(module)?.card()
+    pub fn summary(&self, module: &str) -> Option<ProtocolSummary> {
+        self.find(module)?.summary()
     }
 
     /// The description of the module with this key, if it is present.

@@ -410,10 +410,10 @@ fn toggle_isolation<P: Model>(world: &World<P>, one: NodeId, nodes: &[NodeId]) -
 /// A fingerprint of everything that determines the rest of a timed run.
 fn timed_fingerprint<P: Model>(cursor: &Cursor<P>) -> u64 {
     let world = cursor.world();
-    let alarms: Vec<_> = world.timers().map(|(due_ms, _, node, timer)| (due_ms, node, timer)).collect();
+    let timers: Vec<_> = world.timers().map(|(due_ms, _, node, timer)| (due_ms, node, timer)).collect();
     let envelopes: Vec<_> =
         world.network().envelopes().map(|envelope| (envelope.due_ms, envelope.fingerprint())).collect();
     let generations: Vec<u32> = world.machines().map(|(_, machine)| machine.disk_generation()).collect();
-    let moment = (generations, world.now_ms(), world.disturbed_ms(), alarms, envelopes);
+    let moment = (generations, world.now_ms(), world.last_intervention_ms(), timers, envelopes);
     fingerprint_of(&(world.fingerprint(), world.network().links_fingerprint(), cursor.seen(), moment))
 }

@@ -221,7 +221,7 @@ impl<P: Model> Interner<P> {
         }
         self.ids.get(fingerprint).unwrap_or_else(|| {
             let may_force = world.may_suffer(node, FaultKind::Force);
-            let running = machine.timers().filter(|(_, alarm)| alarm.runs()).map(|(timer, _)| timer);
+            let running = machine.timers().filter(|(_, setting)| setting.runs()).map(|(timer, _)| timer);
             let (timers, timed): (Vec<_>, Vec<_>) =
                 running.partition(|timer| may_force && !P::is_measured(world.rules(), timer));
             self.has_free_timers |= !timers.is_empty();

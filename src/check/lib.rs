@@ -87,7 +87,7 @@ pub struct SearchProgress {
 /// What occurred in the states of a search. If no node ever became leader, invariants about leaders hold vacuously.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntMet"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchCoverage"))]
 pub struct Coverage {
     /// Whether some node considered itself the leader or host.
     pub leaders: bool,
@@ -140,7 +140,7 @@ pub enum CheckError {
     #[error("The property {0} is already violated. Start at an earlier frame.")]
     BrokenAlready(&'static str),
     #[error("The network is not deterministic. Switch off loss, duplication, per-link options and random faults.")]
-    Chance,
+    Nondeterministic,
     #[error("Faults alone can violate the property {0}, so fault injection cannot check it.")]
     Availability(&'static str),
 }

@@ -39,7 +39,7 @@ pub struct RandomRun<'r, P: Protocol> {
     /// Further actions to take at that frame.
     pub repairs: Vec<Action<P>>,
     /// How long the cluster is left alone after that.
-    pub settles_ms: u64,
+    pub converge_ms: u64,
     /// Whether a property must hold. The second argument is `true` at the end of the run, and `false` before.
     pub must_hold: &'r dyn Fn(&Property<P>, bool) -> bool,
     /// Describes what the nodes disagree about at the end, if anything.
@@ -123,7 +123,7 @@ impl<P: Protocol> RandomRun<'_, P> {
         }
         if violation.is_none() {
             repairs = self.heal(&mut run, clients);
-            let end_ms = run.world().now_ms() + self.settles_ms;
+            let end_ms = run.world().now_ms() + self.converge_ms;
             while violation.is_none() && run.advance(end_ms) {
                 deliver_replies(&run, clients);
                 violation = self.check(&run, clients, wanted, false);
@@ -140,7 +140,7 @@ impl<P: Protocol> RandomRun<'_, P> {
         wanted: Option<&Violation>,
         is_end: bool,
     ) -> Option<Violation> {
-        for (index, (status, property)) in run.standings().iter().zip(P::properties()).enumerate() {
+        for (index, (status, property)) in run.statuses().iter().zip(P::properties()).enumerate() {
             if status.is_broken && (self.must_hold)(property, is_end) {
                 let violation = Violation::Property(index);
                 if wanted.is_none_or(|wanted| *wanted == violation) {

@@ -18,7 +18,7 @@ use super::requests::RequestRows;
 use super::rng::Rng;
 use super::scope::{Budget, STEPS_MAX};
 use super::space::Space;
-use super::style::{Opening, Style};
+use super::style::{Style, Trigger};
 use super::tables::{Effect, Id, Move};
 use super::walk::Walk;
 use crate::model::Model;
@@ -216,20 +216,20 @@ impl<P: Model> RandomSearch<P> {
     }
 
     fn first_move(&mut self, walk: &Walk, style: &Style) -> Option<Enabled> {
-        let opens = |step: &Enabled, opening: Opening| match (opening, step.what) {
-            (Opening::LateMessage, what) => what.budget().is_none(),
-            (Opening::Step(Budget::Requests), _) if style.is_patient && walk.owing.contains(&step.node) => false,
-            (Opening::Step(budget), what) => what.budget() == Some(budget),
+        let opens = |step: &Enabled, trigger: Trigger| match (trigger, step.what) {
+            (Trigger::LateMessage, what) => what.budget().is_none(),
+            (Trigger::Step(Budget::Requests), _) if style.is_patient && walk.owing.contains(&step.node) => false,
+            (Trigger::Step(budget), what) => what.budget() == Some(budget),
         };
-        let mut possible = Vec::with_capacity(style.openings.len());
-        for equal in style.openings.chunk_by(PartialEq::eq) {
+        let mut possible = Vec::with_capacity(style.triggers.len());
+        for equal in style.triggers.chunk_by(PartialEq::eq) {
             if walk.enabled.iter().any(|step| opens(step, equal[0])) {
                 possible.extend_from_slice(equal);
             }
         }
-        let opening = self.rng.pick(possible.iter().copied()).unwrap_or(Opening::LateMessage);
+        let trigger = self.rng.pick(possible.iter().copied()).unwrap_or(Trigger::LateMessage);
         let mut all = walk.enabled.clone();
-        all.retain(|step| opens(step, opening));
+        all.retain(|step| opens(step, trigger));
         let stays = self.rng.chance(style.stays);
         let mut preferred = all.clone();
         preferred.retain(|step| stays && step.node == walk.initiator);
@@ -341,15 +341,15 @@ impl<P: Model> RandomSearch<P> {
         let before = machine(&self.space, walk);
         let sent = walk.sent.len();
         self.take(walk, node, what);
-        let is_telling = machine(&self.space, walk) != before && walk.sent.len() > sent;
-        if is_telling {
+        let has_changed_and_sent = machine(&self.space, walk) != before && walk.sent.len() > sent;
+        if has_changed_and_sent {
             self.remember(walk, node);
         }
         if what.is_crash() && self.rng.chance(REBOOT_PERCENT) {
             self.take(walk, node, Move::Restart);
-        } else if is_telling && !matches!(what, Move::Request(_)) && self.rng.chance(style.forgets) {
+        } else if has_changed_and_sent && !matches!(what, Move::Request(_)) && self.rng.chance(style.forgets) {
             self.reboot(walk, node);
-        } else if is_telling && self.rng.chance(style.hears_old) {
+        } else if has_changed_and_sent && self.rng.chance(style.hears_old) {
             let is_old = |id| !walk.is_sent_since(episode.first_sent, id);
             let at_node = walk.enabled.iter().copied().filter(|it| it.node == node);
             let old: Vec<Enabled> = at_node.filter(|it| matches!(it.what, Move::Deliver(id) if is_old(id))).collect();

@@ -225,7 +225,7 @@ fn check_start<P: Model>(start: &Cursor<P>, invariants: &[&str]) -> Result<(), C
         || world.network().own_options().next().is_some()
         || world.chaos().is_some()
     {
-        return Err(CheckError::Chance);
+        return Err(CheckError::Nondeterministic);
     }
     let violated = start.properties().find(|(property, status)| {
         matches!(status.finding, Finding::Broken { .. }) && invariants.contains(&property.id)

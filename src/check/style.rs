@@ -6,27 +6,27 @@ use super::scope::Budget;
 
 /// What begins an episode.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Opening {
+pub(super) enum Trigger {
     /// A message of an earlier episode.
     LateMessage,
     Step(Budget),
 }
 
-/// Each opening with the weights that a walk may give it.
-const OPENINGS: [(Opening, &[usize]); 6] = [
-    (Opening::LateMessage, &[0, 1, 2, 4]),
-    (Opening::Step(Budget::Timers), &[1, 1, 3, 6]),
-    (Opening::Step(Budget::Requests), &[1, 3, 6]),
-    (Opening::Step(Budget::Crashes), &[0, 0, 1, 3]),
-    (Opening::Step(Budget::Restarts), &[4]),
-    (Opening::Step(Budget::Links), &[0, 1]),
+/// Each trigger with the weights that a walk may give it.
+const TRIGGERS: [(Trigger, &[usize]); 6] = [
+    (Trigger::LateMessage, &[0, 1, 2, 4]),
+    (Trigger::Step(Budget::Timers), &[1, 1, 3, 6]),
+    (Trigger::Step(Budget::Requests), &[1, 3, 6]),
+    (Trigger::Step(Budget::Crashes), &[0, 0, 1, 3]),
+    (Trigger::Step(Budget::Restarts), &[4]),
+    (Trigger::Step(Budget::Links), &[0, 1]),
 ];
 
 /// Probabilities are in percent.
 #[derive(Default)]
 pub(super) struct Style {
     /// Each repeated by its weight.
-    pub openings: Vec<Opening>,
+    pub triggers: Vec<Trigger>,
     /// Whether a node gets no request while it owes an answer. Queues hide what the answers would show.
     pub is_patient: bool,
     /// That an episode goes on until its messages are delivered, and that it cuts off no node.
@@ -50,7 +50,7 @@ impl Style {
     pub fn draw(rng: &mut Rng, is_tight: bool) -> Self {
         let loose = |percent| if is_tight { 0 } else { percent };
         Self {
-            openings: weighted(rng, &OPENINGS),
+            triggers: weighted(rng, &TRIGGERS),
             is_patient: rng.chance(loose(60)),
             completes: rng.one_of(if is_tight { &[15] } else { &[15, 30, 50, 60] }),
             is_connected: rng.one_of(&[0, 30]),
@@ -65,6 +65,6 @@ impl Style {
     }
 }
 
-fn weighted(rng: &mut Rng, openings: &[(Opening, &[usize])]) -> Vec<Opening> {
-    openings.iter().flat_map(|(opening, weights)| vec![*opening; rng.one_of(weights)]).collect()
+fn weighted(rng: &mut Rng, triggers: &[(Trigger, &[usize])]) -> Vec<Trigger> {
+    triggers.iter().flat_map(|(trigger, weights)| vec![*trigger; rng.one_of(weights)]).collect()
 }

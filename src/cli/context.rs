@@ -62,8 +62,8 @@ impl Context {
 
     /// The summary and the rules of a [selected](Self::select) module.
     pub fn setup(&self, module: &Module) -> Result<Setup, CallError> {
-        let card = self.registry.card(module.key).expect("the module comes from this context");
-        let lab = self.open(&card.script(), Some(&SEED.to_string()));
+        let summary = self.registry.summary(module.key).expect("the module comes from this context");
+        let lab = self.open(&summary.script(), Some(&SEED.to_string()));
         lab.map(|lab| lab.setup()).map_err(|error| CallError::Usage(error.to_string()))
     }
 

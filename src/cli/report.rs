@@ -60,10 +60,10 @@ impl Played {
         let is_unasserted = |violated: &&Violated| {
             !scenario.expectations.iter().any(|line| line.is_negated && line.claim == Claim::Property(violated.index))
         };
-        let holds = |outcome: &Outcome| outcome.standing != "broken";
+        let holds = |outcome: &Outcome| outcome.status != "broken";
         let (run, violated) = match &measured.with_fix {
             None if holds(&measured.given) => ("The run", &remarks.violated),
-            Some(mended) if holds(mended) => ("With the fix, the run", &remarks.violated_with_fix),
+            Some(fixed) if holds(fixed) => ("With the fix, the run", &remarks.violated_with_fix),
             _ => return Vec::new(),
         };
         let warning = |Violated { property, frame, message, .. }: &Violated| {
@@ -174,7 +174,7 @@ pub fn print_warning(name: &str, offset: usize, warning: Diagnostic) {
 
 /// An explanation plays the run again, so it is only sought where there is a failure.
 fn needs_explanation(run: &Run, measured: &Measured, remarks: &Remarks) -> bool {
-    let has_failure = measured.given.standing == "broken" || !remarks.violated.is_empty();
+    let has_failure = measured.given.status == "broken" || !remarks.violated.is_empty();
     has_failure && (run.is_explained || !measured.is_as_declared || run.explains_declared())
 }
 
@@ -264,12 +264,12 @@ impl<'r> Assertions<'r> {
         let expectations = outcome.expectations.iter().map(|expected| Assertion {
             line: expected.line,
             text: &expected.text,
-            status: expected.standing,
+            status: expected.status,
             message: &expected.words,
             frame: expected.frame,
         });
         Self {
-            status: outcome.standing,
+            status: outcome.status,
             message: &outcome.words,
             frame: outcome.frame,
             expectations: expectations.collect(),
@@ -469,8 +469,8 @@ mod tests {
     #[test]
     fn a_run_without_a_failure_is_not_played_again() {
         for args in [&["run", "a.txt"][..], &["run", "--json", "a.txt"], &["run", "--explain", "a.txt"]] {
-            for (standing, is_played_again) in [("open", false), ("holds", false), ("broken", true)] {
-                let given = Outcome { standing, words: String::new(), frame: None, expectations: Vec::new() };
+            for (status, is_played_again) in [("open", false), ("holds", false), ("broken", true)] {
+                let given = Outcome { status, words: String::new(), frame: None, expectations: Vec::new() };
                 let measured = Measured {
                     is_as_declared: true,
                     message: String::new(),
@@ -483,7 +483,7 @@ mod tests {
                 assert_eq!(
                     needs_explanation(&run, &measured, &Remarks::default()),
                     is_played_again,
-                    "{args:?} {standing}"
+                    "{args:?} {status}"
                 );
             }
         }

@@ -251,7 +251,7 @@ impl SavedRun {
             lab.enqueue(&lab.restore_action(line), *time_ms)?;
             return run(lab, Limits { until_ms: 0, events_max: 0 });
         }
-        lab.complete(Job::Strike { frame }).map(drop)
+        lab.complete(Job::ReplayWithout { frame }).map(drop)
     }
 
     /// The first and the last frame at which the first difference in a branch can lie.

@@ -119,7 +119,7 @@ impl SearchOptions {
         Query {
             protocol: self.protocol.clone().unwrap_or_default(),
             transport: self.transport.map_or("", Transport::word).to_owned(),
-            opening: self.from.clone().unwrap_or_default(),
+            start_state: self.from.clone().unwrap_or_default(),
             off: split(&self.off),
             on: split(&self.on),
             properties: split(&self.property),

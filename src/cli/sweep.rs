@@ -123,7 +123,7 @@ impl Sweep {
                 for profile in profiles.clone() {
                     let line = match profile {
                         Faults::Network(fault) => {
-                            let mut judged = Trial { module, weather: fault, seed }.judge_with(&cx.registry);
+                            let mut judged = Trial { module, fault, seed }.judge_with(&cx.registry);
                             // A seed has one run of the progress test, which counts with its first profile.
                             if fault == NetworkFault::ALL[0] {
                                 judged = counts.session.batch.complete(module, seed, judged);

@@ -147,11 +147,11 @@ fn print(
     let mut verdict = String::new();
     let statuses = lab.frame(None).properties;
     for (property, status) in setup.properties.iter().zip(&statuses) {
-        let sign = if status.standing == "broken" { "✗" } else { "✓" };
+        let sign = if status.status == "broken" { "✗" } else { "✓" };
         let _ = writeln!(verdict, "{}", format!("{sign} {}  {}", property.title, status.words).trim_end());
     }
     write!(out, "{}", fitted(&verdict))?;
-    let is_broken = statuses.iter().any(|status| status.standing == "broken");
+    let is_broken = statuses.iter().any(|status| status.status == "broken");
     Ok(if is_broken { Status::Failed } else { Status::Passed })
 }
 

@@ -29,7 +29,7 @@ struct Fields<'t> {
     index: Option<&'t RawValue>,
 }
 
-/// Tells `null` from a missing field.
+/// Distinguishes `null` from a missing field.
 fn even_null<'t, D: Deserializer<'t>>(field: D) -> Result<Option<&'t RawValue>, D::Error> {
     Deserialize::deserialize(field).map(Some)
 }

@@ -214,7 +214,7 @@ impl Plugin {
         self.failure_count.load(Ordering::Relaxed)
     }
 
-    /// The likely mistakes that its calls have shown so far, each once.
+    /// The likely errors that its calls have shown so far, each once.
     pub fn warnings(&self) -> Vec<String> {
         self.warnings.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }

@@ -365,7 +365,7 @@ pub fn ask_check(
 ) -> Outcome<Judged> {
     let property = &plugin.description.properties[index];
     let roster = &*cluster.params.complete(cluster.roster);
-    // An invariant is not told about the links, so that its answers can be reused more often.
+    // An invariant is not given the links, so that its answers can be reused more often.
     let groups = if property.within_ms.is_some() { cluster.groups() } else { &[] };
     let is_linked = |one, other| (cluster.reaches)(one, other) && (cluster.reaches)(other, one);
     let is_member = |node: &NodeId| !cluster.params.is_outsider(roster.name(*node));
@@ -618,7 +618,7 @@ impl Protocol for Plugged {
                     id: "",
                     title: "",
                     help: "",
-                    demand: Requirement::Settles(Box::leak(Box::new(within_ms))),
+                    demand: Requirement::Eventually(Box::leak(Box::new(within_ms))),
                     check,
                 }
             };

@@ -390,7 +390,7 @@ impl Plugin {
         let code = Code(Some(Arc::clone(self)));
         let module = &modules(self.name())[transport as usize];
         let mut info = tables(it).infos[transport as usize].clone();
-        info.params.splice(..0, Params::new(code.clone()).cards());
+        info.params.splice(..0, Params::new(code.clone()).infos());
         info.loaded = Some(Arc::new(Registered { code, transport }));
         if transport == Transport::Direct {
             return Some(Registration::loaded::<Plugged>(module, info));

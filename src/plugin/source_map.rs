@@ -1,4 +1,4 @@
-//! Reads the source map of a bundle (ECMA-426), as far as it tells where each line was written.
+//! Reads the source map of a bundle (ECMA-426), as far as it says where each line was written.
 
 use std::sync::Arc;
 

@@ -301,7 +301,7 @@ impl Rules {
 }
 
 impl RuleSet for Rules {
-    fn cards() -> &'static [RuleInfo] {
+    fn infos() -> &'static [RuleInfo] {
         &[RuleInfo { id: "", title: "", source: "", breaks_without: "", default: false }; LIST_LEN_MAX]
     }
 
@@ -373,10 +373,10 @@ impl ParamSet for Params {
         })
     }
 
-    fn cards(&self) -> Vec<ParamInfo> {
+    fn infos(&self) -> Vec<ParamInfo> {
         let description = self.code.description();
         let params = description.params.iter().zip(&*self.values).enumerate();
-        let cards = params.map(|(index, (param, value))| ParamInfo {
+        let infos = params.map(|(index, (param, value))| ParamInfo {
             id: &param.id,
             title: param.title.or(&param.id),
             help: &param.help.0,
@@ -384,7 +384,7 @@ impl ParamSet for Params {
             value: param.write(*value),
             choices: tables(description).choices[index],
         });
-        cards.collect()
+        infos.collect()
     }
 
     fn set(&mut self, id: &str, value: &str) -> Result<(), ParamError> {

@@ -111,7 +111,7 @@ impl<'de> Deserialize<'de> for Json {
     }
 }
 
-/// Unlike a plain `Option`, this tells `null` from a missing field.
+/// Unlike a plain `Option`, this distinguishes `null` from a missing field.
 fn present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Json>, D::Error> {
     Json::deserialize(deserializer).map(Some)
 }

@@ -125,7 +125,7 @@ mod tests {
 
     #[test]
     fn every_module_is_found_by_its_key_and_has_its_protocol() {
-        assert_eq!(registry().cards().iter().map(|card| *card.module).collect::<Vec<_>>(), MODULES);
+        assert_eq!(registry().summaries().iter().map(|summary| *summary.module).collect::<Vec<_>>(), MODULES);
         for module in MODULES {
             assert_eq!(visit(module.key, Key), Some(module.protocol), "{}", module.key);
         }
@@ -139,7 +139,7 @@ mod tests {
         impl Visitor for Rules {
             type Out = (usize, usize);
             fn visit<P: crate::view::Describe>(self) -> Self::Out {
-                (P::Rules::own_len(), P::Rules::cards().len())
+                (P::Rules::own_len(), P::Rules::infos().len())
             }
         }
         for module in MODULES {
@@ -169,8 +169,8 @@ mod tests {
 
     #[test]
     fn every_default_script_meets_its_verdict() {
-        for card in registry().cards() {
-            let scenario = read(&card.script()).expect("the script is valid");
+        for summary in registry().summaries() {
+            let scenario = read(&summary.script()).expect("the script is valid");
             let measured = measure(&scenario, scenario.seed.unwrap_or_default()).expect("the script runs");
             assert!(measured.is_as_declared, "{measured:#?}");
         }

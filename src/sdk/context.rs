@@ -1,4 +1,4 @@
-//! What a node is told in a step, and the effects that it can have.
+//! What a node receives in a step, and the effects that it can have.
 
 use std::any::type_name;
 use std::collections::BTreeMap;
@@ -54,7 +54,7 @@ pub struct Settings<'a> {
     pub me: String,
     /// The names of all nodes, in the same order everywhere.
     pub nodes: Vec<String>,
-    /// How often this node's disk was wiped. Only a start and a step are told.
+    /// How often this node's disk was wiped. Only a start and a step receive it.
     pub disk_generation: u32,
     parts: std::collections::BTreeMap<String, Vec<String>>,
     #[serde(borrow)]

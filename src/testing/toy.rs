@@ -54,7 +54,7 @@ impl Default for Counts {
 }
 
 impl RuleSet for Counts {
-    fn cards() -> &'static [RuleInfo] {
+    fn infos() -> &'static [RuleInfo] {
         &[RuleInfo { id: "count", title: "Nodes count", source: "", breaks_without: "", default: true }]
     }
 
@@ -128,7 +128,7 @@ impl Protocol for Toy {
                 id: "connected",
                 title: "All are connected",
                 help: "Every node has a connection.",
-                demand: Requirement::Settles(&|()| 1_000),
+                demand: Requirement::Eventually(&|()| 1_000),
                 check: &connected,
             },
             Property {

@@ -98,7 +98,7 @@ fn table(history: &History) -> Result<Trace, String> {
 }
 
 fn client_call(call: &Call) -> ClientCall {
-    let standing = match call.outcome {
+    let status = match call.outcome {
         EntryKind::Ok => "done",
         EntryKind::Fail => "refused",
         EntryKind::Info => "unknown",
@@ -113,7 +113,7 @@ fn client_call(call: &Call) -> ClientCall {
         answered_frame,
         answered_ms: answered_frame.map(|frame| frame as f64 * STATE_MS),
         answer: call.response(),
-        standing,
+        status,
         ..ClientCall::default()
     }
 }

@@ -33,9 +33,9 @@ pub fn card_plan(lab: &mut dyn Lab, request: JsValue) -> Result<JsValue, JsValue
         message_ids: given.numbers("messageIds"),
         own_columns: given.numbers("ownColumns"),
         shared_columns: given.numbers("sharedColumns"),
-        is_told: given.flag("isMain"),
+        is_explained: given.flag("isMain"),
         is_failure: given.flag("isFailure"),
-        is_mistake: given.flag("isMistake"),
+        is_turning_point: given.flag("isTurningPoint"),
     };
     shown(&plan_card(lab, &request))
 }

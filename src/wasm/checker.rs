@@ -83,7 +83,8 @@ macro_rules! export_checker {
                 Ok(())
             }
 
-            /// The results so far: a `HuntKnown` with its `summary`, `report` and `conclusion`, a `RoadMap` with its
+            /// The results so far: a `SearchStatus` with its `summary`, `report` and `conclusion`, a `AlternativeList`
+            /// with its
             /// `requests`, or a `KnowledgeTable`.
             pub fn known(&self) -> Result<JsValue, JsValue> {
                 match &self.0 {

@@ -94,12 +94,12 @@ pub fn merged(object: JsValue, other: JsValue) -> JsValue {
 
 /// Lists a registry for a page, which has no list of the protocols of a module that it loads by URL.
 pub fn protocols_of(registry: &crate::Registry) -> Result<js_sys::Array, JsValue> {
-    let entries = registry.cards().into_iter().map(|card| {
+    let entries = registry.summaries().into_iter().map(|summary| {
         object([
-            ("key", card.module.protocol.into()),
-            ("title", card.title.into()),
-            ("summary", card.summary.into()),
-            ("transport", card.module.transport.word().into()),
+            ("key", summary.module.protocol.into()),
+            ("title", summary.title.into()),
+            ("summary", summary.summary.into()),
+            ("transport", summary.module.transport.word().into()),
         ])
     });
     entries.collect()

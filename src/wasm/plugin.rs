@@ -159,7 +159,7 @@ macro_rules! export_plugin_loader {
             LOADED.get().and_then(|(plugin, _)| plugin.failure()).map_or(JsValue::NULL, |failure| thrown(&failure))
         }
 
-        /// The likely mistakes that the plug-in's calls have shown so far.
+        /// The likely errors that the plug-in's calls have shown so far.
         #[wasm_bindgen(js_name = pluginWarnings, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn plugin_warnings() -> Vec<String> {
             LOADED.get().map(|(plugin, _)| plugin.warnings()).unwrap_or_default()

@@ -286,8 +286,9 @@ macro_rules! export_core {
             }
 
             /// The frame of the current branch to show first. It may not be recorded yet.
-            pub fn opening(&self) -> f64 {
-                self.lab.opening() as f64
+            #[wasm_bindgen(js_name = initialFrame)]
+            pub fn initial_frame(&self) -> f64 {
+                self.lab.initial_frame() as f64
             }
 
             /// The last frame of a counterexample's start state: infinite until the branch has left it, and 0 for any
@@ -408,7 +409,7 @@ macro_rules! export_core {
 
             /// Starts a job that replays the run as a new branch, without the action at `frame`. Drive it with `work`.
             pub fn strike(&mut self, frame: f64) -> Result<(), JsValue> {
-                self.begin(Job::Strike { frame: position(frame) })
+                self.begin(Job::ReplayWithout { frame: position(frame) })
             }
 
             /// Starts a job that finds the first frame in which two branches differ. `work` returns the result.

@@ -45,7 +45,7 @@ fn first_violated(asked: &Query) -> &'static str {
 fn availability_properties_are_searched_when_named_and_by_default() {
     assert_eq!(first_violated(&Query { properties: strings(&["progress"]), ..raft_without("replicate") }), "progress");
     let deaf_leader =
-        Query { properties: strings(&["available"]), opening: "leader".into(), ..raft_without("check_quorum") };
+        Query { properties: strings(&["available"]), start_state: "leader".into(), ..raft_without("check_quorum") };
     assert_eq!(first_violated(&deaf_leader), "available");
     assert_eq!(first_violated(&raft_without("timeout")), "available");
 }
@@ -77,10 +77,10 @@ fn a_retry_is_found_without_a_list_of_requests() {
 #[test]
 #[ignore = "slow: searches"]
 fn faults_alone_cause_no_availability_violation() {
-    for card in crate::built_in::cards().iter().filter(|card| card.module.transport == Transport::Direct) {
-        let info = protocol::registry().info(card.module.key).expect("it is registered");
+    for summary in crate::built_in::summaries().iter().filter(|summary| summary.module.transport == Transport::Direct) {
+        let info = protocol::registry().info(summary.module.key).expect("it is registered");
         if info.properties.iter().any(|property| property.id == "available") {
-            let (protocol, properties) = (card.module.protocol.to_owned(), strings(&["available", "progress"]));
+            let (protocol, properties) = (summary.module.protocol.to_owned(), strings(&["available", "progress"]));
             let (known, report) = finish(&Query { protocol, properties, events: Some(20_000), ..Query::default() });
             assert_eq!(known.found, None);
             assert!(report.sampling.is_some_and(|sampling| sampling.runs > 50));
@@ -91,7 +91,7 @@ fn faults_alone_cause_no_availability_violation() {
 #[test]
 #[ignore = "slow: searches"]
 fn the_usual_requests_come_in_any_order() {
-    let stale_read = Query { opening: "commit".into(), ..raft_without("read_index") };
+    let stale_read = Query { start_state: "commit".into(), ..raft_without("read_index") };
     assert_eq!(first_violated(&untimed(stale_read, &[("timers", 1), ("requests", 1)])), "linearizability");
     let read = Query { protocol: "raft".into(), reach: strings(&["count note Reads at a is 1"]), ..Query::default() };
     let (known, report) = finish(&untimed(read, &[("timers", 1), ("requests", 2)]));
@@ -103,7 +103,7 @@ fn the_usual_requests_come_in_any_order() {
 #[ignore = "slow: searches"]
 fn given_requests_keep_their_order_when_a_walk_is_shrunk() {
     let requests = strings(&["write x=2", "read x"]);
-    let asked = Query { opening: "commit".into(), requests, states: Some(0), ..raft_without("read_index") };
+    let asked = Query { start_state: "commit".into(), requests, states: Some(0), ..raft_without("read_index") };
     let (known, report) = run_until(&untimed(asked, &[("timers", 1), ("requests", 2)]), |known| known.found.is_some());
     let script = known.found.expect("a read is stale").script;
     assert!(script.find("write x=2").is_some_and(|write| Some(write) < script.find("read x at")), "{script}");
@@ -113,7 +113,7 @@ fn given_requests_keep_their_order_when_a_walk_is_shrunk() {
 #[test]
 #[ignore = "slow: searches"]
 fn a_result_names_its_start_state_and_all_bounds() {
-    let (known, report) = finish(&Query { opening: "change".into(), ..raft_without("own_term_before_change") });
+    let (known, report) = finish(&Query { start_state: "change".into(), ..raft_without("own_term_before_change") });
     assert_eq!((known.ending, report.start.id), (Ending::Shortest, "change"));
     assert!(report.start.script.contains("remove d at a"), "{report:?}");
     assert!(report.details[0].contains("(“change”). The script reaches it with 8 actions"), "{report:?}");

@@ -80,7 +80,7 @@ fn row((rule, data): (String, Value)) -> Row {
 fn each_default_rule_has_a_row() {
     for (module, rows) in tables() {
         let rules = registry().info(module.key).expect("the protocol is in this build").rules;
-        let mut expected: Vec<&str> = rules.iter().filter(|card| card.default).map(|card| card.id).collect();
+        let mut expected: Vec<&str> = rules.iter().filter(|rule| rule.default).map(|rule| rule.id).collect();
         let mut listed: Vec<&str> = rows.iter().map(|row| row.rule.as_str()).collect();
         expected.sort_unstable();
         listed.sort_unstable();

@@ -151,12 +151,12 @@ fn both_searches_find_the_same_in_watercraft() {
 fn one_intervention_shows_what_a_rule_is_for() {
     let scenario = read("protocol watercraft\nnodes b c d e\nrules -take_over\nrun 3s").expect("the script is valid");
     let fix = Fix { by: vec!["take_over".to_owned()], without: Vec::new() };
-    let inquiry = SearchConfig { fix, ..SearchConfig::default() };
-    let mut disturber = inject_faults(&scenario, 1, &inquiry, 2_000).expect("faults can be injected");
-    while !disturber.advance(10_000) {}
-    assert_eq!(disturber.finds().others, 0, "no single intervention violates anything with the rule on");
-    assert_eq!(disturber.tried().complete, Some(0), "the run holds without faults");
-    let found = disturber.finds().found.as_ref().expect("there is a counterexample");
+    let config = SearchConfig { fix, ..SearchConfig::default() };
+    let mut injector = inject_faults(&scenario, 1, &config, 2_000).expect("faults can be injected");
+    while !injector.advance(10_000) {}
+    assert_eq!(injector.finds().others, 0, "no single intervention violates anything with the rule on");
+    assert_eq!(injector.tried().complete, Some(0), "the run holds without faults");
+    let found = injector.finds().found.as_ref().expect("there is a counterexample");
     assert_eq!(found.lines.len(), 1, "{found:?}");
     let played = read(&found.script).and_then(|scenario| measure(&scenario, 1)).expect("the script can be played");
     assert_eq!(played.message, "❌ broken, as declared; ✅ with take_over on", "{}", found.script);
@@ -167,9 +167,9 @@ fn one_intervention_shows_what_a_rule_is_for() {
 #[ignore = "slow: searches"]
 fn faults_are_injected_into_an_idle_run_too() {
     let scenario = read("protocol itchain\nnodes A B C D\nrun 3.5s").expect("the script is valid");
-    let mut disturber = inject_faults(&scenario, 1, &SearchConfig::default(), 1_000).expect("faults can be injected");
-    while disturber.tried().complete.is_none_or(|complete| complete < 1) && !disturber.advance(1) {}
-    assert!(disturber.tried().runs > 4 || disturber.finds().found.as_ref().is_some(), "{:?}", disturber.tried());
+    let mut injector = inject_faults(&scenario, 1, &SearchConfig::default(), 1_000).expect("faults can be injected");
+    while injector.tried().complete.is_none_or(|complete| complete < 1) && !injector.advance(1) {}
+    assert!(injector.tried().runs > 4 || injector.finds().found.as_ref().is_some(), "{:?}", injector.tried());
 }
 
 #[test]

@@ -154,14 +154,15 @@ fn some_alternatives_to_a_step_still_fail() {
     let before = found.lines[1].before.clone().expect("time does not advance");
     let moment = Some(FrameTime { frame: before.frame, time_ms: before.time_ms });
     let asked = Query { script: found.script, moment, steps: before.steps, ..Query::default() };
-    let mut roads = crate::built_in::alternatives(&asked).expect("the query is valid");
-    while !roads.advance() {}
-    let (failing, safe): (Vec<_>, Vec<_>) = roads.known().roads.into_iter().partition(|road| road.found.is_some());
+    let mut search = crate::built_in::alternatives(&asked).expect("the query is valid");
+    while !search.advance() {}
+    let (failing, safe): (Vec<_>, Vec<_>) =
+        search.known().alternatives.into_iter().partition(|alternative| alternative.found.is_some());
     // Spending the last timeout on node a again leaves none for a rival.
-    let safe: Vec<_> = safe.iter().map(|road| (road.words.as_str(), road.ending)).collect();
+    let safe: Vec<_> = safe.iter().map(|alternative| (alternative.words.as_str(), alternative.ending)).collect();
     assert_eq!((safe, failing.len()), (vec![("force election at a", Some(Ending::None))], 4));
-    for road in failing {
-        assert_eq!(played(road.found).lines[0].words, road.words);
+    for alternative in failing {
+        assert_eq!(played(alternative.found).lines[0].words, alternative.words);
     }
 }
 

@@ -98,9 +98,9 @@ impl<P: Model> Slow<'_, P> {
     }
 
     fn is_broken(&self, run: &Cursor<P>) -> bool {
-        let mut standings = run.standings().iter().zip(P::properties(run.world().rules()));
-        standings.any(|(standing, property)| {
-            self.properties.contains(&property.id) && matches!(standing.finding, Finding::Broken { .. })
+        let mut statuses = run.statuses().iter().zip(P::properties(run.world().rules()));
+        statuses.any(|(status, property)| {
+            self.properties.contains(&property.id) && matches!(status.finding, Finding::Broken { .. })
         })
     }
 

@@ -88,8 +88,8 @@ fn a_search_adopts_a_lanes_counterexample_only_if_it_replays() {
     let start = |requests| {
         let (states, moves) = (Some(0), Some(100_000));
         let off = vec!["durable_accept".to_owned()];
-        let (protocol, opening) = ("paxos".to_owned(), "first".to_owned());
-        let query = Query { protocol, opening, off, requests, states, moves, events: Some(0), ..Query::default() };
+        let (protocol, start_state) = ("paxos".to_owned(), "first".to_owned());
+        let query = Query { protocol, start_state, off, requests, states, moves, events: Some(0), ..Query::default() };
         consensus_lab_engine::lab::checker::Search::with(crate::shipped::registry(), &query)
             .expect("the query is valid")
     };

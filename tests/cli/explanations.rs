@@ -201,7 +201,7 @@ fn a_note_with_two_verbs_is_neither_negated_nor_inflected() {
 }
 
 #[test]
-fn render_shows_the_set_up_the_mistake_and_the_failure_unless_the_author_names_tables() {
+fn render_shows_the_set_up_the_turning_point_and_the_failure_unless_the_author_names_tables() {
     let file = "tests/scenarios/raft/r-durable-vote.txt";
     let render = |more: &[&str]| out(&call(&[&["render", "--view", "over-time", file], more].concat()));
     let headlines = |at| {

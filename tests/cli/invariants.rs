@@ -176,8 +176,7 @@ fn a_sweep_cuts_links_during_a_request() {
     let module = MODULES.iter().find(|module| module.key == "raft").unwrap();
     for fault in [NetworkFault::LinkCut, NetworkFault::AllCut] {
         for seed in 0..5 {
-            let script =
-                Trial { module, weather: fault, seed }.script_with(consensus_lab::protocol::registry()).unwrap();
+            let script = Trial { module, fault, seed }.script_with(consensus_lab::protocol::registry()).unwrap();
             let mut lines = script.lines().skip_while(|line| !line.contains("write k1=1"));
             let node = lines.next().unwrap().rsplit(' ').next().unwrap();
             let cut_at = lines.next().unwrap().split(' ').nth(1).unwrap();

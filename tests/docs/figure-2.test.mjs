@@ -18,7 +18,7 @@ async function failuresOf(script) {
   const lab = await openLab(script, { core, seed: '1' });
   const { outcome, frames } = await lab.finish();
   const failed = [...outcome.expectations, ...lab.frame({ frame: frames }).properties].filter(
-    ({ standing }) => standing === 'broken',
+    ({ status }) => status === 'broken',
   );
   lab.dispose();
   return failed.map(({ text, id }) => text ?? id);

@@ -39,11 +39,11 @@ async function played(mission, isShown) {
   const { frames } = await lab.advance({ untilMs, eventsMax: 100_000 });
   if (lab.setup.endMs !== null) await lab.finish();
   lab.seek(frames);
-  const standing = followMission(lab, mission)();
+  const progress = followMission(lab, mission)();
   const { notices } = lab.status();
   lab.dispose();
   assert.deepEqual(notices, [], mission.id);
-  return standing;
+  return progress;
 }
 
 /**
@@ -76,13 +76,13 @@ for (const mission of missions) {
   test(`“${title}” shows no red verdict but its goal, and names the rules that are off`, async () => {
     const lab = await openLab(missionScript(mission, true), { seed: SEED });
     await (lab.setup.endMs === null ? lab.advance({ untilMs: 20_000, eventsMax: 100_000 }) : lab.finish());
-    const standing = followMission(lab, mission);
+    const progress = followMission(lab, mission);
     const violated = new Set();
     for (const { frame, kind } of lab.marks(0)) {
       lab.seek(frame);
       if (kind === 'failure')
-        for (const one of lab.frame().properties) if (one.standing === 'broken') violated.add(one.id);
-      if (standing().isDone) break;
+        for (const one of lab.frame().properties) if (one.status === 'broken') violated.add(one.id);
+      if (progress().isDone) break;
     }
     const texts = [mission.text, ...mission.hints].join(' ');
     const unexplained = lab.setup.properties.filter(
@@ -116,9 +116,9 @@ test('a forbidden action fails a mission, and each extra action costs a star', a
     const lab = await openLab(missionScript(mission), { seed: SEED });
     await lab.advance({ untilMs: 0, eventsMax: 100 });
     for (const line of lines) await lab.act(line);
-    const standing = followMission(lab, mission)();
+    const progress = followMission(lab, mission)();
     lab.dispose();
-    return standing;
+    return progress;
   };
   assert.deepEqual(await progressAfter(), { actions: 0, spoiled: '', isDone: false });
   const [one, two] = ['force no_leader at Michel', 'deliver RequestVote Michel -> Jean-Pierre'];

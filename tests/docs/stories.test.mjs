@@ -21,8 +21,8 @@ const tours = allTours();
 
 async function play(script) {
   const lab = await openLab(script, { seed: '1' });
-  const { standing } = (await lab.finish()).outcome;
-  const played = { setup: lab.setup, result: { standing, isMarked: lab.mainFailure() !== undefined } };
+  const { status } = (await lab.finish()).outcome;
+  const played = { setup: lab.setup, result: { status, isMarked: lab.mainFailure() !== undefined } };
   lab.dispose();
   return played;
 }
@@ -35,10 +35,10 @@ for (const { key } of cards) {
       let script = scenario.text;
       if (scenario.story.breaks.length > 0) {
         const { result, setup } = await play(script);
-        assert.deepEqual(result, { standing: 'holds', isMarked: false }, scenario.id);
+        assert.deepEqual(result, { status: 'holds', isMarked: false }, scenario.id);
         script = brokenScript(scenario, setup);
       }
-      assert.deepEqual((await play(script)).result, { standing: 'broken', isMarked: true }, scenario.id);
+      assert.deepEqual((await play(script)).result, { status: 'broken', isMarked: true }, scenario.id);
     }
   });
 }
@@ -88,7 +88,7 @@ test('a former story is an ordinary scenario, and its broken form still fails', 
     const scenario = listed.find((one) => one.id === id);
     assert.equal(scenario.story, undefined, id);
     const { setup } = await play(scenario.text);
-    assert.deepEqual((await play(brokenScript(scenario, setup))).result, { standing: 'broken', isMarked: true }, id);
+    assert.deepEqual((await play(brokenScript(scenario, setup))).result, { status: 'broken', isMarked: true }, id);
   }
 });
 
@@ -139,7 +139,7 @@ test('each of WaterCraft’s fourteen rules is named by a story that fails witho
     const lab = await openLab(text, { seed: '1' });
     await lab.finish();
     await replayWith(lab, [`rule ${rule} off`], rule);
-    assert.equal((await lab.finish()).outcome.standing, 'broken', rule);
+    assert.equal((await lab.finish()).outcome.status, 'broken', rule);
     lab.dispose();
   }
 });

@@ -47,10 +47,10 @@ async function falseOf(lab, conditions) {
 /** The red verdicts up to the lab's frame that a text does not mention. */
 function unexplained(lab, text) {
   const { frame, outcome } = lab.status();
-  const violated = lab.frame().properties.filter(({ standing }) => standing === 'broken');
+  const violated = lab.frame().properties.filter(({ status }) => status === 'broken');
   const titles = violated.map(({ id }) => lab.setup.properties.find((one) => one.id === id).title);
   const wrong = titles.filter((title) => !text.includes(title)).map((title) => `nothing explains why ${title} fails`);
-  const failed = outcome.expectations.find((one) => one.standing === 'broken' && one.frame <= frame);
+  const failed = outcome.expectations.find((one) => one.status === 'broken' && one.frame <= frame);
   return { wrong, assertion: failed?.text };
 }
 
@@ -65,7 +65,7 @@ function isRed(lab) {
   const frame = withoutPastMarks(lab, lab.frame());
   return (
     frame.rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed)) ||
-    frame.properties.some((one) => one.standing === 'broken' && !isPast(lab, frame, one))
+    frame.properties.some((one) => one.status === 'broken' && !isPast(lab, frame, one))
   );
 }
 

@@ -59,7 +59,7 @@ fn a_caption_gives_the_causes_of_its_headline_in_order_and_their_messages() {
 }
 
 #[test]
-fn routine_traffic_is_told_only_without_news_and_a_long_gap_keeps_its_key_events() {
+fn routine_traffic_is_described_only_without_news_and_a_long_gap_keeps_its_key_events() {
     let mut lab = played(&format!("{ELECTION}at 20s crash c\nrun 60min"));
     let crash = search(&mut *lab, "mark fault")[0];
     let since = lab.frame_at(10_000, Unit::All);
@@ -112,7 +112,7 @@ fn a_reunion_is_not_headed_by_what_it_has_undone() {
 }
 
 #[test]
-fn a_block_says_whom_it_admits_or_removes_and_a_request_is_told_in_words() {
+fn a_block_says_whom_it_admits_or_removes_and_a_request_is_described_in_words() {
     let mut lab = played(
         "protocol itchain\nnodes a b c d\nspacing 0ms\nat 2s spawn e through a\nat 10s tx mint ann 1 to b\nat 15s leave d\nrun 120s",
     );
@@ -190,7 +190,7 @@ fn unrelated_faults_and_repairs_are_only_listed() {
 }
 
 #[test]
-fn settings_partitions_and_message_faults_are_told_in_words() {
+fn settings_partitions_and_message_faults_are_described_in_words() {
     let headline = |action: &str| {
         let mut lab = played(&format!("protocol raft\nnodes a b c d\nspacing 0ms\nat 100ms {action}\nrun 200ms"));
         let frame = lab.frame_at(100, Unit::Key);
@@ -258,7 +258,7 @@ fn an_assertion_is_not_a_key_frame_once_the_user_has_changed_the_run() {
     run(&mut *lab, 1_000);
     lab.enqueue("crash a", None).expect("a runs");
     run(&mut *lab, 5_000);
-    assert_eq!(lab.status().outcome.standing, "broken");
+    assert_eq!(lab.status().outcome.status, "broken");
     assert!(lab.marks(0).iter().all(|mark| mark.kind != "failure"));
 }
 
@@ -287,7 +287,7 @@ fn a_failed_assertion_says_what_was_found_instead() {
 }
 
 #[test]
-fn raw_bytes_are_told_as_what_the_nodes_write_and_receive() {
+fn raw_bytes_are_described_as_what_the_nodes_write_and_receive() {
     let mut lab = played(include_str!("../scenarios/pocket/p-08-pieces.txt"));
     let [since, frame] = [700, 800].map(|time_ms| lab.frame_at(time_ms, Unit::All));
     assert_eq!(lab.caption(since, frame).paragraph(), "a writes a payload of 6 bytes to b.");
@@ -349,10 +349,10 @@ fn a_leader_that_is_chosen_again_is_not_said_to_become_leader() {
         at 8s merge\nat 14s crash c\nat 17s restart c\nat 26s partition b c | a d\nat 26s tx mint ann 3 at a\n\
         at 32s merge\nrun 48s\n",
     );
-    let mut told = headlines(&mut *lab);
-    told.retain(|(_, text)| text.contains("a becomes leader") || text.contains("a is chosen as leader"));
-    let is_new: Vec<bool> = told.iter().map(|(_, text)| text.contains("becomes")).collect();
-    assert_eq!(is_new, [true, false, false], "{told:?}");
+    let mut captioned = headlines(&mut *lab);
+    captioned.retain(|(_, text)| text.contains("a becomes leader") || text.contains("a is chosen as leader"));
+    let is_new: Vec<bool> = captioned.iter().map(|(_, text)| text.contains("becomes")).collect();
+    assert_eq!(is_new, [true, false, false], "{captioned:?}");
 }
 
 #[test]
@@ -368,13 +368,13 @@ fn a_forced_timer_does_not_bring_back_dials_that_are_over() {
 }
 
 #[test]
-fn a_caption_speaks_of_commits_only_where_one_is_awaited_and_tells_a_lie_as_one() {
-    let told = |script: &str| {
+fn a_caption_speaks_of_commits_only_where_one_is_awaited_and_describes_a_lie_as_one() {
+    let captioned = |script: &str| {
         let captions = crate::tables::captions(&mut *played(script));
         captions.iter().map(|caption| caption.paragraph() + "\n").collect::<String>()
     };
-    let text = told("protocol raft\nnodes a b c\nrules ladder A2\nat 1s write x=1 to a\nrun 2s");
+    let text = captioned("protocol raft\nnodes a b c\nrules ladder A2\nat 1s write x=1 to a\nrun 2s");
     assert!(text.contains("a appends x=1") && !text.contains("commit"), "{text}");
-    let text = told("protocol itchain\nnodes a b c d\nat 1s equivocate at a\nat 3s tx mint x 1 to a\nrun 4010ms");
+    let text = captioned("protocol itchain\nnodes a b c d\nat 1s equivocate at a\nat 3s tx mint x 1 to a\nrun 4010ms");
     assert!(text.contains("a proposes two different blocks.") && text.contains(" to b and c, but "), "{text}");
 }

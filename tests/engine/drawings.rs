@@ -77,8 +77,8 @@ fn logs_and_messages_are_typed_over_both_transports() {
         let (now, was) = cell(lab.as_mut(), before, 0, "log");
         assert_eq!(entries(now), ["no-op@1!", "x=1@1"], "{transport}");
         assert_eq!(entries(was), ["no-op@1!"], "{transport}");
-        let (card, style) = lab.styled_messages(1).remove(0);
-        assert_eq!((&*card.label, style.shape, style.term), ("x=1", MessageShape::Payload, Some(1)), "{transport}");
+        let (message, style) = lab.styled_messages(1).remove(0);
+        assert_eq!((&*message.label, style.shape, style.term), ("x=1", MessageShape::Payload, Some(1)), "{transport}");
         assert_eq!(lab.appearance().columns[0].kind, CellKind::Role);
         assert_eq!(lab.diagrams(), []);
     }

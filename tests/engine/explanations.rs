@@ -18,8 +18,8 @@ const VOTE_ONCE: &str = include_str!("../scenarios/raft/r-vote-once.txt");
 const NO_MAJORITY: &str =
     "protocol raft\nnodes a b c\nseed 1\nat 8s crash a\nat 8s crash b\nat 9s write x=1 at c\nrun 12s\n";
 
-/// A rule prevents these failures, but no step can be shown to be the mistake.
-const WITHOUT_MISTAKE: &[&str] = &[
+/// A rule prevents these failures, but no step can be shown to be the turning point.
+const WITHOUT_TURNING_POINT: &[&str] = &[
     // The rule changes how the run is judged, and fixing steps alone does not help.
     "count_absent",
     "durable_pool",
@@ -98,7 +98,7 @@ fn every_shipped_failure_has_a_red_table_a_headline_and_a_chain_in_plain_words()
         assert_eq!(chain.last().map(|event| event.frame), Some(*frame), "{name}");
         assert!(chain.iter().filter(|event| !event.instead.is_empty()).count() <= 1, "{name}");
         let has_turning_point = explanation.tables.iter().any(|table| !table.instead.is_empty());
-        let is_listed = WITHOUT_MISTAKE.iter().any(|it| name.trim_end_matches(".txt").ends_with(it));
+        let is_listed = WITHOUT_TURNING_POINT.iter().any(|it| name.trim_end_matches(".txt").ends_with(it));
         assert!(explanation.rules.is_empty() || has_turning_point != is_listed, "{name}: {chain:#?}");
         let lines = chain.iter().flat_map(|event| [&event.text, &event.detail, &event.instead]);
         let assertions = read(script).expect("the script is valid").expectations;
@@ -120,7 +120,7 @@ fn needs_words(script: &str, words: &[&str]) -> bool {
         (!is_setting || kept.len() > 1).then(|| kept.join(" ") + "\n")
     });
     let scenario = read(&restored.collect::<String>()).expect("the script is valid");
-    measure(&scenario, scenario.seed.unwrap_or(1)).map_or(true, |measured| measured.given.standing != "broken")
+    measure(&scenario, scenario.seed.unwrap_or(1)).map_or(true, |measured| measured.given.status != "broken")
 }
 
 #[test]
@@ -163,7 +163,7 @@ fn a_setting_is_named_only_if_the_failure_needs_it() {
 }
 
 #[test]
-fn a_fork_is_told_with_who_got_which_block_and_marked_at_the_nodes_that_it_names() {
+fn a_fork_is_described_with_who_got_which_block_and_marked_at_the_nodes_that_it_names() {
     let mut lab = played(include_str!("../scenarios/itchain/i-27-equivocation.txt"));
     let explanation = explain(&*lab);
     let lie = "sends block 85c92d to B and C but a conflicting block 55a814 to D";

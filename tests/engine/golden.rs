@@ -10,7 +10,7 @@
 //!
 //! `CONSENSUS_LAB_ONLY="raft/fig-8 raft/f-lease"` selects ids by prefix.
 //!
-//! A line is `NAME FRAMES EVERY END STANDING CHAIN MARKS`:
+//! A line is `NAME FRAMES EVERY END STATUS CHAIN MARKS`:
 //! - `MARKS` has one character per frame, or per `EVERY` frames of a long run: a digest of the visible content (the
 //!   time, the action, the messages sent and lost, the table's cells). The first character that differs locates the
 //!   first frame that differs.
@@ -61,7 +61,7 @@ struct Recording {
     frames: usize,
     every: usize,
     end_ms: u64,
-    standing: String,
+    status: String,
     chain: String,
     marks: String,
 }
@@ -75,15 +75,15 @@ impl Recording {
             frames: word()?.parse().ok()?,
             every: word()?.parse().ok()?,
             end_ms: word()?.parse().ok()?,
-            standing: word()?,
+            status: word()?,
             chain: word()?,
             marks: word()?,
         })
     }
 
     fn line(&self) -> String {
-        let Self { name, frames, every, end_ms, standing, chain, marks } = self;
-        format!("{name} {frames} {every} {end_ms} {standing} {chain} {marks}")
+        let Self { name, frames, every, end_ms, status, chain, marks } = self;
+        format!("{name} {frames} {every} {end_ms} {status} {chain} {marks}")
     }
 
     /// The first frame, or the start of the first block of frames, that differs from another recording.
@@ -146,8 +146,8 @@ fn record<P: Presentation>(name: String, scenario: Scenario) -> Recorded {
         timeline.seek(frame);
         let world = timeline.world();
         (world.conduct_fingerprint(), world.now_ms()).hash(&mut chain);
-        for standing in timeline.standings() {
-            (standing.is_broken, std::mem::discriminant(standing.reported()), standing.since_frame).hash(&mut chain);
+        for status in timeline.statuses() {
+            (status.is_broken, std::mem::discriminant(status.reported()), status.since_frame).hash(&mut chain);
         }
         violated.extend(violated_at(timeline.here()));
         see(timeline.step(), &before, world, &mut block);
@@ -171,8 +171,8 @@ fn record<P: Presentation>(name: String, scenario: Scenario) -> Recorded {
         (key.frame, format!("{:?} {:?}", key.kind, key.node)).hash(&mut chain);
     }
     let chain = format!("{:016x}", chain.finish());
-    let standing = played.outcome.standing.to_owned();
-    Recorded { recording: Recording { name, frames, every, end_ms, standing, chain, marks }, scenario, said, violated }
+    let status = played.outcome.status.to_owned();
+    Recorded { recording: Recording { name, frames, every, end_ms, status, chain, marks }, scenario, said, violated }
 }
 
 /// Normalizes the node names and numbers in a caption, and collapses lists of them.
@@ -246,9 +246,8 @@ fn difference(was: &Recording, now: &Recording, scenario: &Scenario) -> String {
     let within = if now.every > 1 { format!(" (within {} frames)", now.every) } else { String::new() };
     let frames =
         if was.frames == now.frames { String::new() } else { format!(", {} frames were {}", now.frames, was.frames) };
-    let standing =
-        if was.standing == now.standing { String::new() } else { format!(", {} was {}", now.standing, was.standing) };
-    format!("{name}: from frame {frame} on{within}{frames}{standing}{description}")
+    let status = if was.status == now.status { String::new() } else { format!(", {} was {}", now.status, was.status) };
+    format!("{name}: from frame {frame} on{within}{frames}{status}{description}")
 }
 
 fn file(protocol: &str) -> PathBuf {

@@ -28,10 +28,10 @@ use crate::tier::is_full_tier;
 
 const FRAMES_PER_RUN: usize = 5;
 const RETRY_MS: u64 = 1_700;
-const PATIENCE_MS: u64 = 120_000;
+const TIMEOUT_MS: u64 = 120_000;
 /// Under this headline, Raft waits for a lucky draw of its timeouts, and says so. The client then keeps trying.
 const SLOW_HEADLINE: &str = "The election can take very long";
-const SLOW_PATIENCE_MS: u64 = 24 * 3_600_000;
+const SLOW_TIMEOUT_MS: u64 = 24 * 3_600_000;
 const ADVICE: &str = "Advice";
 const NAMES: [&str; 9] = ["a", "b", "c", "d", "e", "f", "g", "h", "i"];
 
@@ -148,13 +148,13 @@ fn answers_probe(here: &Cursor<Erased>) -> bool {
     })
 }
 
-fn is_served(subject: &Subject, mut here: Cursor<Erased>, patience_ms: u64) -> bool {
+fn is_served(subject: &Subject, mut here: Cursor<Erased>, timeout_ms: u64) -> bool {
     let mut targets = running(&here);
     if matches!(subject.success, Success::Spread { .. }) {
         targets.truncate(1);
     }
     let start_ms = here.world().now_ms();
-    for at_ms in (start_ms..start_ms + patience_ms).step_by(RETRY_MS as usize) {
+    for at_ms in (start_ms..start_ms + timeout_ms).step_by(RETRY_MS as usize) {
         let mut is_answered = false;
         for node in &targets {
             let line = format!("{} at {}", subject.request.replace("WORD", "probe"), here.world().roster().name(*node));
@@ -178,7 +178,7 @@ fn is_served(subject: &Subject, mut here: Cursor<Erased>, patience_ms: u64) -> b
             }
         };
         if has_succeeded {
-            if at_ms - start_ms >= PATIENCE_MS {
+            if at_ms - start_ms >= TIMEOUT_MS {
                 println!("{}: a slow recovery took {} s", subject.protocol, (at_ms - start_ms) / 1_000);
             }
             return true;
@@ -187,18 +187,18 @@ fn is_served(subject: &Subject, mut here: Cursor<Erased>, patience_ms: u64) -> b
     false
 }
 
-fn patience_ms(health: &Health) -> u64 {
-    if health.headline == SLOW_HEADLINE { SLOW_PATIENCE_MS } else { PATIENCE_MS }
+fn timeout_ms(health: &Health) -> u64 {
+    if health.headline == SLOW_HEADLINE { SLOW_TIMEOUT_MS } else { TIMEOUT_MS }
 }
 
 /// Whether the run that goes on from here is as the status says. `None` for a split that promises nothing.
 fn is_as_claimed(subject: &Subject, health: &Health, here: Cursor<Erased>) -> Option<bool> {
     if health.status != HealthStatus::Split {
-        return Some(is_served(subject, here, patience_ms(health)) != (health.status == HealthStatus::Unavailable));
+        return Some(is_served(subject, here, timeout_ms(health)) != (health.status == HealthStatus::Unavailable));
     }
     let (column, _) = subject.separate.filter(|(_, parts)| parts.iter().any(|part| health.headline.contains(part)))?;
     let is_broadcast = matches!(subject.success, Success::Spread { is_broadcast: true, .. });
-    Some(!is_served(&Subject { success: Success::Spread { column, is_broadcast }, ..*subject }, here, PATIENCE_MS))
+    Some(!is_served(&Subject { success: Success::Spread { column, is_broadcast }, ..*subject }, here, TIMEOUT_MS))
 }
 
 /// Ends a script's own actions at `at_ms`, and follows the advice from there. Returns that script if it does not help.

@@ -29,7 +29,7 @@ fn run_until(world: &mut World<ItChain>, until_ms: u64) -> u64 {
 }
 
 fn switch(world: &mut World<ItChain>, at_ms: u64, id: &str, on: bool) {
-    let rule = Rules::cards().iter().position(|card| card.id == id).expect("the rule exists");
+    let rule = Rules::infos().iter().position(|rule| rule.id == id).expect("the rule exists");
     world.apply(at_ms, Action::Switch { rule, on }).expect("a rule can be switched");
 }
 

@@ -26,7 +26,6 @@ mod health;
 mod health_experiment;
 mod histories;
 mod itchain_timers;
-mod mistakes;
 mod notes;
 mod properties;
 mod recovery;
@@ -38,6 +37,7 @@ mod scenarios;
 mod script;
 mod sockets;
 mod tables;
+mod turning_points;
 
 /// The same allocator as in the program.
 #[cfg(feature = "program")]

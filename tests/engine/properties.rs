@@ -239,7 +239,7 @@ fn raft_checks_hundreds_of_keys_and_clients() {
         let scenario =
             read(&format!("{lines}; expect at 39s property linearizability").replace("; ", "\n")).expect("it reads");
         let outcome = play::<Erased>(&scenario, 1).expect("it runs").outcome;
-        assert_eq!(outcome.expectations[0].standing, "holds", "{outcome:?}");
+        assert_eq!(outcome.expectations[0].status, "holds", "{outcome:?}");
     }
 }
 

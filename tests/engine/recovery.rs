@@ -104,8 +104,8 @@ fn one_host_says_why_it_is_not_checked_and_is_checked_again_after_the_link_heals
         let scenario =
             read(&format!("protocol watercraft\nnodes b c d e\nat 3s cut b - c\n{lines}")).expect("it reads");
         let timeline = play::<Erased>(&scenario, 1).expect("the script runs").timeline;
-        let status = properties(timeline.world(), timeline.standings()).swap_remove(0);
-        (status.standing, status.words)
+        let result = properties(timeline.world(), timeline.statuses()).swap_remove(0);
+        (result.status, result.words)
     };
     let why = "Not checked: WaterCraft assumes a direct link from the host to every node, and b has none to c.";
     assert_eq!(one_host("rules -redial\nrun 60s"), ("unchecked", why.to_owned()));
@@ -118,9 +118,9 @@ fn a_leader_that_crashes_behind_a_cut_link_is_replaced_once_there_is_a_quorum() 
                   at 1.1s cut D\nat 1.5s cut A - C\nat 1.6s pause B\nat 1.7s crash A\n";
     let unaware = read(&format!("{script}rules -check_leader\nrun 60s")).expect("it reads");
     let timeline = play::<Erased>(&unaware, 1).expect("the script runs").timeline;
-    let status = properties(timeline.world(), timeline.standings()).swap_remove(1);
-    assert_eq!(status.standing, "unchecked");
-    assert!(status.words.ends_with("A does not reach C."), "{}", status.words);
+    let result = properties(timeline.world(), timeline.statuses()).swap_remove(1);
+    assert_eq!(result.status, "unchecked");
+    assert!(result.words.ends_with("A does not reach C."), "{}", result.words);
     assert_holds(&format!("{script}run 60s\nexpect property same_leader"));
     assert_holds(&format!("{script}at 30s resume B\nat 30s heal D\nrun 90s\nexpect property same_leader"));
 }
@@ -130,9 +130,9 @@ fn same_leader_says_why_it_is_not_checked_and_holds_again_after_the_link_heals()
     let script = "protocol itchain\nnodes A B C D\nat 1s tx mint alice 100 to A\nat 2s cut A - B\nat 2.06s cut C - D\n";
     let timeline =
         play::<Erased>(&read(&format!("{script}run 90s")).expect("it reads"), 1).expect("the script runs").timeline;
-    let status = properties(timeline.world(), timeline.standings()).swap_remove(1);
-    assert_eq!(status.standing, "unchecked");
-    assert!(status.words.ends_with("C does not reach D."), "{}", status.words);
+    let result = properties(timeline.world(), timeline.statuses()).swap_remove(1);
+    assert_eq!(result.status, "unchecked");
+    assert!(result.words.ends_with("C does not reach D."), "{}", result.words);
     assert_holds(&format!("{script}at 60s heal C - D\nrun 90s\nexpect property same_leader"));
 }
 

@@ -42,8 +42,9 @@ fn all_protocols_run_interleaved_on_one_thread() {
         lab.run(Limits { until_ms: u64::MAX, events_max: 1 }).unwrap();
         lab.frame(None)
     };
-    let open_all =
-        || crate::built_in::cards().iter().map(|card| open(&card.script(), Some("1"), false).unwrap()).collect();
+    let open_all = || {
+        crate::built_in::summaries().iter().map(|summary| open(&summary.script(), Some("1"), false).unwrap()).collect()
+    };
     let (mut alone, mut together): (Vec<_>, Vec<_>) = (open_all(), open_all());
     let expected: Vec<Vec<_>> = alone.iter_mut().map(|lab| (0..60).map(|_| step(lab)).collect()).collect();
     assert_eq!(expected.len(), protocol::MODULES.len());

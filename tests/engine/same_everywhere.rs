@@ -46,9 +46,9 @@ fn a_script_and_a_seed_fix_every_frame() {
     let mut runs = Vec::new();
     for (name, script) in all_scripts() {
         if let Some(fixed) = fixed(&script) {
-            let name = format!("mended/{name}");
+            let name = format!("fixed/{name}");
             let file = top.join(&name);
-            fs::create_dir_all(file.parent().expect("the path is under mended/"))
+            fs::create_dir_all(file.parent().expect("the path is under fixed/"))
                 .expect("cargo created the parent folder");
             fs::write(file, &fixed).expect("the folder exists");
             runs.push((name, fixed));
@@ -57,7 +57,7 @@ fn a_script_and_a_seed_fix_every_frame() {
     }
     let mut lines = in_parallel(&runs, line_of);
     lines.sort();
-    let fixed: Vec<&String> = lines.iter().filter(|line| line.starts_with("mended/")).collect();
+    let fixed: Vec<&String> = lines.iter().filter(|line| line.starts_with("fixed/")).collect();
     assert!(!fixed.is_empty());
     for line in fixed {
         assert!(line.contains(" ms, holds, "), "it does not hold with the rules on: {line}");

@@ -51,14 +51,14 @@ fn every_rule_fixes_a_scenario() {
     let mut failures = Vec::new();
     // A transport has its own rules, and its own scenarios for them.
     for key in registry().keys() {
-        let cards = registry().info(key).expect("the protocol is in the list").rules;
-        for card in cards.iter() {
-            let id = card.id;
+        let infos = registry().info(key).expect("the protocol is in the list").rules;
+        for rule in infos.iter() {
+            let id = rule.id;
             // A rule that is off by default is a variant: it may be the cause of a failure or its fix.
             let is_needed = needed.contains(&(key, id.to_owned(), true))
-                || (!card.default && needed.contains(&(key, id.to_owned(), false)));
+                || (!rule.default && needed.contains(&(key, id.to_owned(), false)));
             if !is_needed {
-                let wanted = if card.default { "fixed by" } else { "fixed by or without" };
+                let wanted = if rule.default { "fixed by" } else { "fixed by or without" };
                 failures.push(format!("{key}: no scenario is “{wanted} {id}”: write one"));
             }
         }

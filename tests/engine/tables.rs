@@ -38,7 +38,7 @@ pub fn act(lab: &mut dyn Lab, line: &str) {
 fn instability((name, script): &(String, String)) -> Option<String> {
     let limits = Limits { until_ms: read(script).expect("the script is valid").end_ms(), events_max: 1 };
     let mut lab = open(script, Some("7"), false).expect("the script is valid");
-    let (mut known, mut first_told) = (Vec::new(), Vec::new());
+    let (mut known, mut first_captions) = (Vec::new(), Vec::new());
     for _ in 0..STEPS_MAX {
         let progress = lab.run(limits).expect("it runs");
         let tables = lab.tables();
@@ -46,7 +46,7 @@ fn instability((name, script): &(String, String)) -> Option<String> {
             return Some(format!("{name}: {known:?} became {tables:?}"));
         }
         for frame in tables.into_iter().skip(known.len()) {
-            first_told.push(lab.caption(known.last().copied().unwrap_or(0), frame));
+            first_captions.push(lab.caption(known.last().copied().unwrap_or(0), frame));
             known.push(frame);
         }
         if progress != Progress::Events {
@@ -54,9 +54,9 @@ fn instability((name, script): &(String, String)) -> Option<String> {
         }
     }
     let (expectations, columns) = (lab.status().outcome.expectations, lab.setup().columns);
-    for ((frame, first), last) in known.iter().zip(first_told).zip(captions(&mut *lab)) {
+    for ((frame, first), last) in known.iter().zip(first_captions).zip(captions(&mut *lab)) {
         // Time alone can make an assertion fail at a frame that has its table already.
-        let is_asserted = expectations.iter().any(|it| it.standing == "broken" && it.frame == Some(*frame));
+        let is_asserted = expectations.iter().any(|it| it.status == "broken" && it.frame == Some(*frame));
         if first != last && !is_asserted {
             return Some(format!("{name}: {first:?} became {last:?}"));
         }
@@ -97,8 +97,8 @@ fn a_crash_heads_its_table_at_once_the_recovery_another_and_an_idle_cluster_adds
         let crash = lab.status();
         assert_eq!(lab.tables().last(), Some(&crash.frame), "{protocol}");
         run_until(&mut *lab, 60_000);
-        let (tables, told) = (lab.tables(), captions(&mut *lab));
-        let labelled: Vec<_> = told.iter().filter_map(|it| Some((it, it.highlight.as_ref()?))).collect();
+        let (tables, captioned) = (lab.tables(), captions(&mut *lab));
+        let labelled: Vec<_> = captioned.iter().filter_map(|it| Some((it, it.highlight.as_ref()?))).collect();
         let [(caption, fault), (_, recovery)] = labelled[..] else { panic!("{protocol}: {labelled:?}") };
         assert!(caption.headline.ends_with(" crashes"), "{caption:?}");
         assert_eq!((&*fault.text, recovery.kind), ("Fault: crash", "recovery"));
@@ -107,7 +107,7 @@ fn a_crash_heads_its_table_at_once_the_recovery_another_and_an_idle_cluster_adds
             lab.seek(frame, None).expect("the branch exists");
             (lab.health(frame)?.status == HealthStatus::Working).then(|| lab.status().time_ms)
         });
-        let place = told.iter().position(|it| it.highlight.as_ref() == Some(recovery)).expect("it has a table");
+        let place = captioned.iter().position(|it| it.highlight.as_ref() == Some(recovery)).expect("it has a table");
         lab.seek(tables[place], None).expect("the branch exists");
         let table_ms = lab.status().time_ms;
         assert!(recovered_ms.is_some_and(|at_ms| (at_ms..=at_ms + 1_000.0).contains(&table_ms)), "{protocol}");
@@ -119,7 +119,7 @@ fn a_crash_heads_its_table_at_once_the_recovery_another_and_an_idle_cluster_adds
 }
 
 #[test]
-fn a_fault_that_stops_nothing_has_no_recovery_and_vain_attempts_are_told_once() {
+fn a_fault_that_stops_nothing_has_no_recovery_and_vain_attempts_are_described_once() {
     let mut lab = live("raft");
     act(&mut *lab, "crash follower");
     act(&mut *lab, "write x=1 to leader");
@@ -158,7 +158,7 @@ fn a_branch_keeps_the_tables_before_its_fork_and_a_replay_gets_its_own() {
     assert_eq!(lab.tables(), shared.chain([frame + 1]).collect::<Vec<_>>());
 
     lab.seek(frame, Some(0)).expect("the branch exists");
-    lab.complete(Job::Strike { frame }).expect("the frame has a scripted action");
+    lab.complete(Job::ReplayWithout { frame }).expect("the frame has a scripted action");
     assert_eq!(captions(&mut *lab), captions(&mut *played(&script(""))));
 }
 

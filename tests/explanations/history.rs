@@ -95,7 +95,7 @@ impl History {
             number: self.frames.len() + 1,
             step: here.step().expect("a step has been taken").clone(),
             world: here.world().clone(),
-            properties: here.standings().to_vec(),
+            properties: here.statuses().to_vec(),
         });
     }
 

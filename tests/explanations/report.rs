@@ -26,10 +26,10 @@ pub enum Check {
     Awaited,
     Warning,
     Instead,
-    /// Whether the mistake’s step has the fix decides whether the run fails.
-    Mistake,
+    /// Whether the turning point’s step has the fix decides whether the run fails.
+    TurningPoint,
     Highlight,
-    /// No line contradicts the faults and repairs that the chain has told so far.
+    /// No line contradicts the faults and repairs that the chain has mentioned so far.
     Belief,
     Needs,
     Fix,

@@ -73,7 +73,7 @@ impl Run {
     pub fn failing_at(&self, frame: usize) -> Vec<(usize, &Expectation)> {
         let fails = |index: usize| {
             let result = &self.outcome.expectations[index];
-            result.standing == "broken" && result.frame == Some(frame)
+            result.status == "broken" && result.frame == Some(frame)
         };
         self.scenario.expectations.iter().enumerate().filter(|(index, _)| fails(*index)).collect()
     }

@@ -18,7 +18,7 @@ const FILTER_VARIABLE: &str = "CONSENSUS_LAB_AUDIT_RUN";
 
 /// The limits of a quick audit: how many tables of a random run, and how much of a run that holds in one caption.
 const SAMPLED_TABLES: usize = 12;
-const OPENING_FRAMES: usize = 100;
+const FIRST_FRAMES: usize = 100;
 /// The length of a stretch without key frames whose caption is checked.
 const QUIET_FRAMES: usize = 12;
 /// The most tables of a random run, and pairs of marks of any run, in a full audit.
@@ -109,8 +109,8 @@ impl Sample {
         }
         // The caption of a whole run omits the most, and costs the most.
         let last = self.run.history.last();
-        self.audit_caption(0, if is_full() || main.is_some() { last } else { last.min(OPENING_FRAMES) }, report);
-        // Only a caption without news tells of routine and losses, as after the last table or after a fault.
+        self.audit_caption(0, if is_full() || main.is_some() { last } else { last.min(FIRST_FRAMES) }, report);
+        // Only a caption without news mentions routine and losses, as after the last table or after a fault.
         let faults = marks.iter().filter(|mark| mark.kind == "fault").map(|mark| mark.frame);
         for since in faults.rev().take(2).chain(tables.last().copied()) {
             let next = marks.iter().find(|mark| mark.frame > since).map_or(last, |mark| mark.frame - 1);

@@ -120,7 +120,7 @@ fn insert_line(run: &Run, explanation: &mut Explanation, frames: &[usize]) -> us
     index
 }
 
-/// Removes all that tells of these frames.
+/// Removes all that describes these frames.
 fn omit(explanation: &mut Explanation, frames: &[usize]) {
     for index in (0..explanation.chain.len()).rev() {
         let line = &mut explanation.statements.lines[index];
@@ -357,8 +357,8 @@ fn a_run_that_ends_at_its_last_step() {
 }
 
 #[test]
-fn a_mistake_that_the_failure_does_not_depend_on() {
-    tamper_with_chain(DOUBLE_VOTE, &[Check::Mistake], |_, explanation| {
+fn a_turning_point_that_the_failure_does_not_depend_on() {
+    tamper_with_chain(DOUBLE_VOTE, &[Check::TurningPoint], |_, explanation| {
         for remark in explanation.statements.lines.iter_mut().flat_map(|line| &mut line.remarks) {
             if let Remark::Instead { frame, evidence, .. } = remark {
                 *frame -= 1;
@@ -474,7 +474,7 @@ fn a_caption_with_a_vote_that_came_too_late_to_count() {
 }
 
 #[test]
-fn a_table_that_skips_the_mistake_is_caught() {
+fn a_table_that_skips_the_turning_point_is_caught() {
     tamper_with_chain(include_str!("../scenarios/raft/r-vote-once.txt"), &[Check::Tables], |_, explanation| {
         explanation.tables[1].frame += 1;
         explanation.tables[2].since += 1;

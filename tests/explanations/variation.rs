@@ -1,4 +1,4 @@
-//! Plays a [`Variation`] of a run as its documentation defines it, and tells whether it has the run's failure.
+//! Plays a [`Variation`] of a run as its documentation defines it, and reports whether it has the run's failure.
 
 use consensus_lab::node::{Context, Finding, NodeId};
 use consensus_lab_api::erased::Erased;
@@ -125,7 +125,7 @@ impl<'a> Player<'a> {
 
         if let Failure::Assertion(index) = self.failure {
             self.judge.close(&self.cursor);
-            self.replay.has_failure = self.judge.outcome().expectations[index].standing == "broken";
+            self.replay.has_failure = self.judge.outcome().expectations[index].status == "broken";
         }
         self.replay
     }
@@ -166,7 +166,7 @@ impl<'a> Player<'a> {
 
     fn is_violated(&self) -> bool {
         let Failure::Property(index) = self.failure else { return false };
-        let status = &self.cursor.standings()[index];
+        let status = &self.cursor.statuses()[index];
         let nodes = nodes_of(&status.finding).unwrap_or_default();
         status.is_broken
             && self.variation.only_at.iter().all(|node| nodes.contains(node))

@@ -65,8 +65,8 @@ test('a saved test fails with the bug and holds with the fix, also if the run wa
     const { name, script } = savedTestOf(await edited(failing, LOCK));
     assert.equal(name, 'one_holder');
     assert.match(script, /one_holder breaks\n.*\nexpect +property one_holder\nverdict +holds\n$/s);
-    assert.equal((await played(GENEROUS, script)).status().outcome.standing, 'broken');
-    assert.equal((await played(LOCK, script)).status().outcome.standing, 'holds');
+    assert.equal((await played(GENEROUS, script)).status().outcome.status, 'broken');
+    assert.equal((await played(LOCK, script)).status().outcome.status, 'holds');
   }
   const renamed = await edited(byHand, GENEROUS.replace(/one_holder.*/, 'other: () => true'));
   assert.match(verdictOf(renamed), /^Cannot tell.*no longer has the property/);

@@ -53,8 +53,8 @@ fn run_until(world: &mut World<ItChain>, until_ms: u64) {
 fn built(more: &[&str]) -> Rules {
     let preset = Rules::presets().iter().find(|preset| preset.id == "built").expect("the ladder has this step").rules;
     let mut rules = Rules::default();
-    for (index, card) in Rules::cards().iter().enumerate() {
-        rules.switch(index, preset.contains(&card.id) || more.contains(&card.id));
+    for (index, rule) in Rules::infos().iter().enumerate() {
+        rules.switch(index, preset.contains(&rule.id) || more.contains(&rule.id));
     }
     rules
 }

@@ -84,13 +84,13 @@ fn others(folder: &str) -> (usize, Vec<Other>) {
             // A message that the script drops by kind may not be in flight at that moment.
             Err(error) => return Some(Other { name, why: error.to_string(), is_property: false }),
         };
-        let broken = outcome.expectations.iter().find(|expected| expected.standing == "broken");
+        let broken = outcome.expectations.iter().find(|expected| expected.status == "broken");
         let why =
             broken.map_or_else(|| "holds".to_owned(), |expected| format!("{}: {}", expected.text, expected.words));
         // A property that was too expensive to check does not count as violated.
         let is_unchecked = |expected: &Expected| expected.words.contains("too many orders");
         let is_property = broken.is_some_and(|expected| expected.text.contains("property") && !is_unchecked(expected));
-        (outcome.standing != declared).then_some(Other { name, why, is_property })
+        (outcome.status != declared).then_some(Other { name, why, is_property })
     });
     (files.len(), others.collect())
 }

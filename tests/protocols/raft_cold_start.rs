@@ -36,8 +36,8 @@ fn start_cold(seed: u64, nodes: u16) -> (u64, World<Raft>) {
 fn rules() -> Rules {
     let on = Rules::presets().iter().find(|preset| preset.id == "B19").expect("the ladder exists").rules;
     let mut rules = Rules::default();
-    for (index, card) in Rules::cards().iter().enumerate() {
-        rules.switch(index, on.contains(&card.id));
+    for (index, rule) in Rules::infos().iter().enumerate() {
+        rules.switch(index, on.contains(&rule.id));
     }
     rules
 }

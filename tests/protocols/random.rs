@@ -62,7 +62,7 @@ enum PlannedAction {
     Line(String),
     Run(u64),
     Seek(u8),
-    Strike(u8),
+    ReplayWithout(u8),
 }
 
 fn node() -> impl Strategy<Value = &'static str> {
@@ -101,7 +101,7 @@ fn planned(subject: Subject) -> impl Strategy<Value = PlannedAction> {
         6 => line(subject).prop_map(PlannedAction::Line),
         4 => (0..4_000_u64).prop_map(PlannedAction::Run),
         1 => any::<u8>().prop_map(PlannedAction::Seek),
-        1 => any::<u8>().prop_map(PlannedAction::Strike),
+        1 => any::<u8>().prop_map(PlannedAction::ReplayWithout),
     ]
 }
 
@@ -139,12 +139,12 @@ fn take(lab: &mut dyn Lab, planned: &PlannedAction) {
                 assert!((lab.frame(None), lab.status().branches.len()) == before, "{line} was refused");
             }
         }
-        PlannedAction::Strike(share) => {
+        PlannedAction::ReplayWithout(share) => {
             let frame = somewhere(lab, *share);
             lab.seek(frame, None).expect("the branch exists");
             let is_by_hand = lab.frame(None).is_by_hand;
             let is_full = lab.status().branches.len() > 60;
-            assert_eq!(lab.complete(Job::Strike { frame }).is_ok(), is_by_hand && !is_full);
+            assert_eq!(lab.complete(Job::ReplayWithout { frame }).is_ok(), is_by_hand && !is_full);
         }
     }
 }

@@ -185,7 +185,7 @@ fn do_later(name: &str, script: &str, rng: &mut Rng) -> Result<(), String> {
         })
         .collect();
     let frame = *rng.pick(&by_hand);
-    lab.complete(Job::Strike { frame }).expect("there are few branches");
+    lab.complete(Job::ReplayWithout { frame }).expect("there are few branches");
     check_replay(name, &mut *lab, &format!("{}, without frame {frame}", what.join(", ")))
 }
 

@@ -8,8 +8,8 @@ use consensus_lab_engine::scenario::{NetworkFault, Trial};
 #[ignore = "slow: plays many runs"]
 fn every_protocol_converges_after_network_faults() {
     for (place, module) in MODULES.iter().enumerate() {
-        for (turn, weather) in NetworkFault::ALL.into_iter().enumerate() {
-            let trial = Trial { module, weather, seed: (place * NetworkFault::ALL.len() + turn) as u64 };
+        for (turn, fault) in NetworkFault::ALL.into_iter().enumerate() {
+            let trial = Trial { module, fault, seed: (place * NetworkFault::ALL.len() + turn) as u64 };
             let measured = trial.measure_with(consensus_lab::protocol::registry()).expect("the script runs");
             assert!(
                 measured.is_as_declared,
@@ -29,7 +29,7 @@ fn a_trial_fails_without_the_recovery_rule() {
         [("watercraft", "-redial"), ("raft", "-replicate"), ("itchain-sockets", "-redial"), ("pocket", "-offer_again")]
     {
         let module = MODULES.iter().find(|module| module.key == key).expect(key);
-        let trial = Trial { module, weather: NetworkFault::AllCut, seed: 1 };
+        let trial = Trial { module, fault: NetworkFault::AllCut, seed: 1 };
         let mut scenario = read(&trial.script_with(consensus_lab::protocol::registry()).expect(key)).expect("it reads");
         scenario.switch_rules(rule).expect("the rule exists");
         let measured = measure(&scenario, trial.seed).expect("the script runs");
@@ -41,7 +41,7 @@ fn a_trial_fails_without_the_recovery_rule() {
 #[ignore = "slow: plays many runs"]
 fn the_seed_determines_the_trial() {
     let script = |seed| {
-        Trial { module: &MODULES[0], weather: NetworkFault::LinkCut, seed }
+        Trial { module: &MODULES[0], fault: NetworkFault::LinkCut, seed }
             .script_with(consensus_lab::protocol::registry())
     };
     assert_eq!(script(3), script(3));

@@ -10,8 +10,8 @@ use consensus_lab_engine::lab::checker::{Alternatives, KnowledgeSearch, Query, S
 use consensus_lab_engine::lab::itf::to_itf_with;
 use consensus_lab_engine::scenario::{self, CheckLines, Completion, Diagnostic, RestoredScript, Scenario};
 
-pub fn cards() -> Vec<ProtocolSummary> {
-    registry().cards()
+pub fn summaries() -> Vec<ProtocolSummary> {
+    registry().summaries()
 }
 
 pub fn read_over(text: &str, transport: Transport) -> Result<Scenario, Diagnostic> {
@@ -62,7 +62,7 @@ pub fn search_knowledge(query: &Query) -> Result<Box<dyn KnowledgeSearch>, Diagn
     search_knowledge_with(registry(), query)
 }
 
-pub fn openings(module: &str) -> &'static [SearchStart] {
+pub fn search_starts(module: &str) -> &'static [SearchStart] {
     registry().info(module).map_or(&[], |info| info.search_starts)
 }
 

@@ -30,7 +30,7 @@ pub fn trace_with(registry: &Registry, script: &str, nodes: Nodes) -> String {
     let mut lab = open_with(registry, script, Some(SEED), nodes == Nodes::Behind).expect("the script is valid");
     play(registry, lab.as_mut());
     let status = lab.status();
-    format!("{} frames, {} ms, {}, {}", status.frames, status.end_ms, status.outcome.standing, chain(lab.as_mut()))
+    format!("{} frames, {} ms, {}, {}", status.frames, status.end_ms, status.outcome.status, chain(lab.as_mut()))
 }
 
 /// A fingerprint of all frames.

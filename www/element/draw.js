@@ -182,6 +182,6 @@ function captionLabel(scene) {
 function hasWhy({ lab, layout, shown, model }, violation) {
   if (shown.controls === 'none' || shown.isSkimmed || shown.hasAuthor) return false;
   if (violation || !layout.explanation.hidden) return false;
-  const isBroken = !shown.isFree && model.status.outcome.standing === 'broken' && !isChanged(lab, model.marks);
+  const isBroken = !shown.isFree && model.status.outcome.status === 'broken' && !isChanged(lab, model.marks);
   return isBroken && mainFailureOf(lab, model.marks) !== undefined;
 }

@@ -6,7 +6,7 @@
  * A search that can use more cores asks for lanes: further workers with the same config, whose reports the page passes
  * on to it.
  *
- * @typedef {import('./messages.js').HuntAsked} HuntAsked
+ * @typedef {import('./messages.js').SearchQuery} SearchQuery
  * @typedef {{type: 'hello'} | {type: 'known', known: {isOver: boolean}} | {type: 'itf', text: string}
  *   | {type: 'failed', message: string} | {type: 'wants-lanes'} | {type: 'lane', report: unknown}} FromChecker
  */
@@ -44,7 +44,7 @@ async function load({ module, core, ...others }) {
 /** The latest report of each lane, until it is merged. @type {Map<number, unknown>} */
 const laneReports = new Map();
 
-/** @param {Source & {kind: string, asked: HuntAsked & {limitMs?: number}, lane?: number}} question */
+/** @param {Source & {kind: string, asked: SearchQuery & {limitMs?: number}, lane?: number}} question */
 async function search({ kind, asked: { limitMs, ...asked }, lane, ...source }) {
   const glue = /** @type {import('./plugin-host.js').Tools} */ (/** @type {unknown} */ (await load(source)));
   // The lanes of a test are ordinary searches.

@@ -7,7 +7,7 @@ import { checkerFiles } from './checker-files.js';
 import { pluginFiles } from './plugin-files.js';
 
 /** @typedef {import('./messages.js').Setup['core']} Custom */
-/** @typedef {import('./messages.js').HuntAsked} HuntAsked */
+/** @typedef {import('./messages.js').SearchQuery} SearchQuery */
 
 /**
  * A plug-in's test so far. `effort` is a clause that says how much it has searched.
@@ -17,8 +17,8 @@ import { pluginFiles } from './plugin-files.js';
 /**
  * The report type of each kind of search.
  * @typedef {object} Answers
- * @property {import('./messages.js').HuntKnown} search
- * @property {import('./messages.js').RoadMap} alternatives
+ * @property {import('./messages.js').SearchStatus} search
+ * @property {import('./messages.js').AlternativeList} alternatives
  * @property {import('./messages.js').KnowledgeTable} knowledge
  * @property {TestKnown} test
  */
@@ -43,7 +43,7 @@ export function sourceOf({ core }) {
   return { module: MODULE, ...(core && { core }) };
 }
 
-/** How many further workers a search gets. Each has its own memory, so a limit on that allows one. @param {HuntAsked} asked */
+/** How many further workers a search gets. Each has its own memory, so a limit on that allows one. @param {SearchQuery} asked */
 function laneCount({ megabytes }) {
   return Math.min((globalThis.navigator?.hardwareConcurrency ?? 1) - 1, megabytes ? 1 : LANES_MAX);
 }
@@ -57,7 +57,7 @@ function browserWorker() {
  * Starts a search.
  * @template {keyof Answers} K
  * @param {K} kind
- * @param {HuntAsked & {core?: Custom, limitMs?: number}} question - `core` is the run's `setup.core`; only a test has a limit
+ * @param {SearchQuery & {core?: Custom, limitMs?: number}} question - `core` is the run's `setup.core`; only a test has a limit
  * @param {Listener<Answers[K]>} listener
  * @param {() => Worker} [makeWorker] - lets tests supply a fake worker
  * @returns {() => void} cancels the search; no callback is called afterwards

@@ -18,7 +18,7 @@
  * @property {string} url - the glue's absolute URL
  * @property {CustomGlue} glue
  * @property {WebAssembly.Module} module
- * @property {import('./messages.js').ProtocolCard[]} cards
+ * @property {import('./messages.js').ProtocolEntry[]} cards
  */
 
 const EXPORTS = ['initSync', 'Core', 'NodeHost', 'Checker', 'toItf', 'diagnose', 'complete', 'protocols'];

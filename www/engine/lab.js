@@ -336,7 +336,7 @@ function queries(core) {
     marks: (from) => core.marks(from),
     neighbour: (by, unit) => core.neighbour(by, unit),
     frameAt: (timeMs, unit) => core.frameAt(timeMs, unit),
-    opening: () => core.opening(),
+    initialFrame: () => core.initialFrame(),
     script: () => core.script(),
     tolerates: (word) => core.tolerates(word),
     restoreAction: (line) => guarded(() => core.restoreAction(line)),

@@ -18,25 +18,25 @@
 /** @typedef {import('./shapes.js').Message & import('./shapes.js').MessageStyle} Message */
 /** @typedef {import('./shapes.js').ListedNode} ListedNode */
 /** @typedef {import('./shapes.js').ListedRow} ListedRow */
-/** @typedef {Partial<import('./shapes.js').HuntAsked>} HuntAsked */
+/** @typedef {Partial<import('./shapes.js').SearchQuery>} SearchQuery */
 /** @typedef {import('./shapes.js').CardPlan} CardPlan */
 /**
  * The table that a card is wanted for. `CardRequest` in src/engine/lab/card describes the fields.
  * @typedef {{since: number, frame: number, headline: string | undefined, text: string | undefined,
  *   storyFrames: number[], messageIds: number[], ownColumns: number[], sharedColumns: number[], isMain: boolean,
- *   isFailure: boolean, isMistake: boolean}} CardRequest
+ *   isFailure: boolean, isTurningPoint: boolean}} CardRequest
  */
-/** @typedef {import('./shapes.js').RoadMap & {requests?: string[]}} RoadMap */
-/** @typedef {import('./shapes.js').Road} Road */
+/** @typedef {import('./shapes.js').AlternativeList & {requests?: string[]}} AlternativeList */
+/** @typedef {import('./shapes.js').Alternative} Alternative */
 /** @typedef {import('./shapes.js').KnowledgeTable} KnowledgeTable */
 /** @typedef {import('./shapes.js').FactRow} FactRow */
 /** @typedef {import('./shapes.js').Doubt} Doubt */
-/** @typedef {import('./shapes.js').HuntFound} HuntFound */
+/** @typedef {import('./shapes.js').Counterexample} Counterexample */
 /**
- * @typedef {import('./shapes.js').HuntKnown & {summary: string, report: HuntReport,
- *   conclusion: import('./shapes.js').SearchConclusion}} HuntKnown
+ * @typedef {import('./shapes.js').SearchStatus & {summary: string, report: SearchReport,
+ *   conclusion: import('./shapes.js').SearchConclusion}} SearchStatus
  */
-/** @typedef {import('./shapes.js').HuntReport} HuntReport */
+/** @typedef {import('./shapes.js').SearchReport} SearchReport */
 /** @typedef {import('./shapes.js').Listing} Listing */
 /** @typedef {import('./shapes.js').Mark & import('./shapes.js').MarkLabel} Mark */
 /** @typedef {import('./shapes.js').Moment} Moment */
@@ -44,11 +44,11 @@
 /** @typedef {import('./shapes.js').Pair} Pair */
 /** @typedef {import('./shapes.js').Param} Param */
 /** @typedef {import('./shapes.js').Reason} Reason */
-/** @typedef {import('./shapes.js').RuleCard} RuleCard */
+/** @typedef {import('./shapes.js').RuleInfo} RuleInfo */
 /** @typedef {import('./shapes.js').ScriptAction} ScriptAction */
-/** @typedef {import('./shapes.js').SheetCard} SheetCard */
-/** @typedef {import('./shapes.js').Standing} Standing */
-/** @typedef {import('./shapes.js').StandingFault} StandingFault */
+/** @typedef {import('./shapes.js').SheetInfo} SheetInfo */
+/** @typedef {import('./shapes.js').PropertyResult} PropertyResult */
+/** @typedef {import('./shapes.js').ActiveFault} ActiveFault */
 /** @typedef {import('./shapes.js').Status} Status */
 /** @typedef {import('./shapes.js').StoryLine} StoryLine */
 /** @typedef {import('./shapes.js').Content['tone']} Tone */
@@ -64,7 +64,7 @@
 /**
  * The core's types, extended by appearance.js. `place` orders the columns from left to right. `drawingWas` is the
  * drawing at the comparison frame, if it differs. At most one timer per row has `isTimeout`.
- * @typedef {import('./shapes.js').ColumnCard & import('./shapes.js').ColumnStyle & {place: number}} Column
+ * @typedef {import('./shapes.js').ColumnInfo & import('./shapes.js').ColumnStyle & {place: number}} Column
  * @typedef {import('./shapes.js').Cell & {drawing?: Drawing | null, drawingWas?: Drawing | null}} Cell
  * @typedef {import('./shapes.js').Timer & {isTimeout?: boolean}} Timer
  * @typedef {Omit<import('./shapes.js').Row, 'cells' | 'timers'> & {cells: Cell[], timers: Timer[]}} Row
@@ -76,11 +76,11 @@
  * first; the page supplies it, because a core only knows its own. `live` holds script lines that slow a live cluster
  * down enough to watch, with `{node}` for its first node. `core` is the custom core's absolute URL, or the plug-in.
  * `linkRelation` is the id of the relation whose pairs are connections. `cast` lists the nodes that the script names.
- * @typedef {Omit<import('./shapes.js').Setup, 'columns'> & {columns: Column[], protocols: ProtocolCard[],
+ * @typedef {Omit<import('./shapes.js').Setup, 'columns'> & {columns: Column[], protocols: ProtocolEntry[],
  *   core?: string | Plugin, appearance: import('./shapes.js').Appearance, parsed: import('./shapes.js').ParsedScript,
  *   linkRelation: string | null, cast: string[], roles: string[], hasFixedMembers?: boolean, parts?: Part[]}} Setup
  * @typedef {{id: string, nodes: string[], refusedVerbs: string[]}} Part
- * @typedef {import('./shapes.js').Card & {transports: string[], live: string}} ProtocolCard
+ * @typedef {import('./shapes.js').ProtocolLabel & {transports: string[], live: string}} ProtocolEntry
  */
 
 /**
@@ -134,7 +134,7 @@
  * @property {(text: string) => NamedMoment | null} parseMoment - null for anything else, such as a number without a unit
  * @property {(count: number, results: Uint8Array) => Uint32Array | undefined} nextTrial - the engine's
  *   delta debugging: the indices to try next, given whether each trial so far still failed
- * @property {() => number} opening - the default opening frame: the first in which all the script's nodes are up and
+ * @property {() => number} initialFrame - the frame to show first: the first in which all the script's nodes are up and
  *   there is a leader, or else that of the last node start; it may not be recorded yet
  * @property {(line: string, at?: {timeMs?: number}) => Promise<Status>} act - runs one script line at the current
  *   frame, or at `timeMs` if no event comes first; acting in the past creates a branch

@@ -26,7 +26,7 @@ import { runtime, withRuntime } from './plugin-runtime.js';
  * @property {Glue} glue
  * @property {WebAssembly.Module} module
  * @property {Program} program
- * @property {import('./messages.js').ProtocolCard} card
+ * @property {import('./messages.js').ProtocolEntry} card
  */
 
 const LOAD_TIMEOUT_MS = 30_000;

@@ -16,7 +16,7 @@ export type Setup = {
   /**
    * The protocol.
    */
-  protocol: Card;
+  protocol: ProtocolLabel;
   /**
    * The transport's keyword.
    */
@@ -44,11 +44,11 @@ export type Setup = {
   /**
    * The scenario's declared verdict.
    */
-  verdict: VerdictCard | null;
+  verdict: VerdictInfo | null;
   /**
    * The rules, in display order.
    */
-  rules: Array<RuleCard>;
+  rules: Array<RuleInfo>;
   /**
    * The rule presets, selected with `rules ladder ID` in a script.
    */
@@ -56,15 +56,15 @@ export type Setup = {
   /**
    * The columns of the table.
    */
-  columns: Array<ColumnCard>;
+  columns: Array<ColumnInfo>;
   /**
    * The relations between nodes that can be shown as a grid.
    */
-  relations: Array<Card3>;
+  relations: Array<ItemInfo>;
   /**
    * Additional per-node tables, if any.
    */
-  sheets: Array<SheetCard>;
+  sheets: Array<SheetInfo>;
   /**
    * The requests that a user can send to a node.
    */
@@ -72,7 +72,7 @@ export type Setup = {
   /**
    * The properties that are checked.
    */
-  properties: Array<Card3>;
+  properties: Array<ItemInfo>;
   /**
    * The protocol's message kinds.
    */
@@ -82,7 +82,7 @@ export type Setup = {
 /**
  * The name and summary of a protocol.
  */
-export type Card = {
+export type ProtocolLabel = {
   /**
    * The identifier used in scripts.
    */
@@ -100,7 +100,7 @@ export type Card = {
 /**
  * The identifier, title and help text of a relation, property or column.
  */
-export type Card3 = {
+export type ItemInfo = {
   /**
    * The identifier used in scripts and links.
    */
@@ -118,7 +118,7 @@ export type Card3 = {
 /**
  * A column of the table.
  */
-export type ColumnCard = {
+export type ColumnInfo = {
   /**
    * The identifier used in scripts.
    */
@@ -500,7 +500,7 @@ export type TreeNode = {
 /**
  * An additional per-node table, with one row per item.
  */
-export type SheetCard = {
+export type SheetInfo = {
   /**
    * The identifier used in links.
    */
@@ -520,13 +520,13 @@ export type SheetCard = {
   /**
    * The columns. The first holds the row headings.
    */
-  columns: Array<Card3>;
+  columns: Array<ItemInfo>;
 };
 
 /**
  * A rule that can be switched.
  */
-export type RuleCard = {
+export type RuleInfo = {
   /**
    * The identifier used in scripts.
    */
@@ -632,7 +632,7 @@ export type RequestForm = {
 /**
  * The verdict that a scenario declares.
  */
-export type VerdictCard = {
+export type VerdictInfo = {
   /**
    * `"holds"` or `"broken"`.
    */
@@ -742,7 +742,7 @@ export type Outcome = {
   /**
    * The status. `"open"` means that the scenario has not ended and nothing has failed yet.
    */
-  standing: 'open' | 'holds' | 'broken';
+  status: 'open' | 'holds' | 'broken';
   /**
    * A summary: `"❌ broken at frame 37"`, `"✅ holds"`, `"… 3 of 5 expectations checked"`.
    */
@@ -772,7 +772,7 @@ export type Expected = {
   /**
    * `"holds"`, `"broken"`, or `"open"` if it is not decided yet.
    */
-  standing: 'open' | 'holds' | 'broken';
+  status: 'open' | 'holds' | 'broken';
   /**
    * A one-sentence description of the result.
    */
@@ -842,7 +842,7 @@ export type Frame = {
   /**
    * The status of each property, in the order of `Setup.properties`.
    */
-  properties: Array<Standing>;
+  properties: Array<PropertyResult>;
   /**
    * Whether each rule is on, in the order of `Setup.rules`.
    */
@@ -862,7 +862,7 @@ export type Frame = {
   /**
    * The active faults, other than cut links and nodes that are down.
    */
-  standing: Array<StandingFault>;
+  activeFaults: Array<ActiveFault>;
   /**
    * The number of messages in flight.
    */
@@ -872,7 +872,7 @@ export type Frame = {
 /**
  * A fault that stays active until it is undone.
  */
-export type StandingFault = {
+export type ActiveFault = {
   /**
    * The script line that injects it, or else a description.
    */
@@ -1012,7 +1012,7 @@ export type Timer = {
 /**
  * The status of a property.
  */
-export type Standing = {
+export type PropertyResult = {
   /**
    * The identifier used in scripts.
    */
@@ -1020,7 +1020,7 @@ export type Standing = {
   /**
    * `"open"`: it does not hold, but its timeout has not expired. `"unchecked"`: it could not be checked.
    */
-  standing: 'holds' | 'open' | 'broken' | 'unchecked';
+  status: 'holds' | 'open' | 'broken' | 'unchecked';
   /**
    * A one-sentence description of the result.
    */
@@ -1138,7 +1138,7 @@ export type Caption = {
    */
   messages: Array<[Message, MessageStyle]>;
   /**
-   * The events between the two frames, each with its time. It is empty if the caption tells them all.
+   * The events between the two frames, each with its time. It is empty if the caption mentions them all.
    */
   events: Array<string>;
 };
@@ -1403,11 +1403,11 @@ export type Explanation = {
    */
   chain: Array<ChainEvent>;
   /**
-   * About five of those events, in fewer words: the mistake, the witnesses and the faults that they need.
+   * About five of those events, in fewer words: the turning point, the witnesses and the faults that they need.
    */
   shortChain: Array<ChainEvent>;
   /**
-   * The set-up, the mistake and the failure, which is last. A very short run has fewer than three.
+   * The set-up, the turning point and the failure, which is last. A very short run has fewer than three.
    */
   tables: Array<FailureTable>;
   /**
@@ -1482,7 +1482,7 @@ export type FailureStep = {
    */
   timeMs: number;
   /**
-   * The node that takes it, or that a fault strikes. Empty if there is none.
+   * The node that takes it, or that a fault affects. Empty if there is none.
    */
   node: string;
   /**
@@ -1691,7 +1691,7 @@ export type ChainEvent = {
    */
   timeMs: number;
   /**
-   * The frame of its last step. It is `frame` unless the line tells several steps.
+   * The frame of its last step. It is `frame` unless the line covers several steps.
    */
   lastFrame: number;
   /**
@@ -1729,7 +1729,7 @@ export type FailureTable = {
    */
   timeMs: number;
   /**
-   * Its event, or at the mistake what is wrong, without a full stop. It is empty if the chain has no line for this table.
+   * Its event, or at the turning point what is wrong, without a full stop. It is empty if the chain has no line for this table.
    */
   headline: string;
   /**
@@ -1737,11 +1737,11 @@ export type FailureTable = {
    */
   text: string;
   /**
-   * What would have happened instead in a run that holds. Empty except at the mistake.
+   * What would have happened instead in a run that holds. Empty except at the turning point.
    */
   instead: string;
   /**
-   * The message or timer that the mistake's step handles, what it sends, and what it fails to send. Empty elsewhere.
+   * The message or timer that the turning point's step handles, what it sends, and what it fails to send. Empty elsewhere.
    */
   messages: Array<string>;
   /**
@@ -2102,7 +2102,7 @@ export type ClientCall = {
    * `"open"`: no answer yet. `"refused"`: definitely not done. `"unknown"`: answered, but it may or may not take
    * effect. `"unheard"`: the node was down.
    */
-  standing: 'open' | 'done' | 'refused' | 'unknown' | 'unheard';
+  status: 'open' | 'done' | 'refused' | 'unknown' | 'unheard';
   /**
    * Its position in the longest valid linearization, from 1.
    */
@@ -2222,7 +2222,7 @@ export type Hit = {
 /**
  * A query to the checker. Empty fields mean the defaults.
  */
-export type HuntAsked = {
+export type SearchQuery = {
   /**
    * The protocol's name; empty if the script names it.
    */
@@ -2243,7 +2243,7 @@ export type HuntAsked = {
    * The id of a start state, `first`, or `any`, which tries all of them in turn when rules are switched. Empty means
    * `any` with the default scope and `first` with another.
    */
-  opening: string;
+  startState: string;
   /**
    * The ids of rules that are switched off.
    */
@@ -2316,7 +2316,7 @@ export type FrameTime = {
 /**
  * The results of a search so far.
  */
-export type HuntKnown = {
+export type SearchStatus = {
   /**
    * The protocol's name.
    */
@@ -2324,7 +2324,7 @@ export type HuntKnown = {
   /**
    * The conclusion if the search ended now.
    */
-  ending: HuntEnding;
+  ending: SearchEnding;
   /**
    * Whether the search has ended.
    */
@@ -2356,7 +2356,7 @@ export type HuntKnown = {
   /**
    * What occurred in the visited states.
    */
-  met: HuntMet;
+  met: SearchCoverage;
   /**
    * The scope, such as `"timers 3 crashes 1"`.
    */
@@ -2385,7 +2385,7 @@ export type HuntKnown = {
   /**
    * The first of those.
    */
-  other: HuntFound | null;
+  other: Counterexample | null;
   /**
    * The number of moves in random walks.
    */
@@ -2393,11 +2393,11 @@ export type HuntKnown = {
   /**
    * A description of the start state; empty if it is the end of the user's script.
    */
-  opening: string;
+  startTitle: string;
   /**
    * The number of further start states that were searched. Nothing is proved about those.
    */
-  laterOpenings: number;
+  laterStarts: number;
   /**
    * Whether the memory limit was reached.
    */
@@ -2405,13 +2405,13 @@ export type HuntKnown = {
   /**
    * The shortest schedule so far.
    */
-  found: HuntFound | null;
+  found: Counterexample | null;
 };
 
 /**
  * A result and everything that it depends on.
  */
-export type HuntReport = {
+export type SearchReport = {
   /**
    * The result in one or two sentences.
    */
@@ -2431,7 +2431,7 @@ export type HuntReport = {
   /**
    * The state from which steps are counted.
    */
-  start: HuntStart;
+  start: StartState;
   /**
    * Further rule switches that the search chose and the counterexample needs, such as `-redial`.
    */
@@ -2443,15 +2443,15 @@ export type HuntReport = {
   /**
    * The exhaustive search, if the result rests on it.
    */
-  bounds: HuntBounds | null;
+  bounds: SearchBounds | null;
   /**
    * The systematic fault injection, if the result rests on it.
    */
-  injection: HuntInjection | null;
+  injection: SearchInjection | null;
   /**
    * The random timed runs, if the result rests on them.
    */
-  sampling: HuntSampling | null;
+  sampling: SearchSampling | null;
   /**
    * Without a counterexample, the kinds of faults that no strategy has tried, by their words in scripts.
    */
@@ -2465,7 +2465,7 @@ export type HuntReport = {
 /**
  * Where a search starts.
  */
-export type HuntStart = {
+export type StartState = {
   /**
    * Its name for `--from`; empty if the protocol does not declare it.
    */
@@ -2483,7 +2483,7 @@ export type HuntStart = {
 /**
  * What an exhaustive search covers.
  */
-export type HuntBounds = {
+export type SearchBounds = {
   /**
    * The size of the cluster.
    */
@@ -2513,7 +2513,7 @@ export type HuntBounds = {
 /**
  * What systematic fault injection covers.
  */
-export type HuntInjection = {
+export type SearchInjection = {
   /**
    * For how long after the start faults are injected.
    */
@@ -2531,7 +2531,7 @@ export type HuntInjection = {
 /**
  * What random timed runs have covered.
  */
-export type HuntSampling = {
+export type SearchSampling = {
   /**
    * How many runs were played.
    */
@@ -2598,7 +2598,7 @@ export type ObservedProperty = {
   /**
    * At the last frame, as that has it.
    */
-  standing: string;
+  status: string;
   /**
    * The frame of its latest violation since the faults began.
    */
@@ -2643,12 +2643,12 @@ export type SearchConclusion = {
 /**
  * What a search has established.
  */
-export type HuntEnding = 'shortest' | 'fewest' | 'short' | 'none' | 'none up to' | 'nothing to see' | 'fault';
+export type SearchEnding = 'shortest' | 'fewest' | 'short' | 'none' | 'none up to' | 'nothing to see' | 'fault';
 
 /**
  * What occurred in the states of a search. If no node ever became leader, invariants about leaders hold vacuously.
  */
-export type HuntMet = {
+export type SearchCoverage = {
   /**
    * Whether some node considered itself the leader or host.
    */
@@ -2674,7 +2674,7 @@ export type HuntMet = {
 /**
  * A schedule that violates a property or reaches a condition.
  */
-export type HuntFound = {
+export type Counterexample = {
   /**
    * The violated property; `None` in a search for a condition.
    */
@@ -2682,7 +2682,7 @@ export type HuntFound = {
   /**
    * The steps that would not happen by themselves.
    */
-  lines: Array<HuntLine>;
+  lines: Array<ScheduleLine>;
   /**
    * A scenario that plays it.
    */
@@ -2692,7 +2692,7 @@ export type HuntFound = {
 /**
  * A step of a schedule.
  */
-export type HuntLine = {
+export type ScheduleLine = {
   /**
    * The step as a line of a script.
    */
@@ -2708,14 +2708,14 @@ export type HuntLine = {
   /**
    * The frame before it; `None` in a timed run.
    */
-  before: Crossroads | null;
+  before: BranchPoint | null;
 };
 
 /**
  * The frame before a step, with the rest of the schedule's budgets and requests: enough to search the alternatives
  * there.
  */
-export type Crossroads = {
+export type BranchPoint = {
   /**
    * The frame's number.
    */
@@ -2737,7 +2737,7 @@ export type Crossroads = {
 /**
  * A possible next step.
  */
-export type Road = {
+export type Alternative = {
   /**
    * The step as a line of a script.
    */
@@ -2749,7 +2749,7 @@ export type Road = {
   /**
    * The result of the search after it; `None` until that has ended.
    */
-  ending: HuntEnding | null;
+  ending: SearchEnding | null;
   /**
    * No schedule of up to this many steps that starts with it fails.
    */
@@ -2757,17 +2757,17 @@ export type Road = {
   /**
    * A failing schedule that starts with it.
    */
-  found: HuntFound | null;
+  found: Counterexample | null;
 };
 
 /**
  * The results for all alternatives so far.
  */
-export type RoadMap = {
+export type AlternativeList = {
   /**
    * The possible next steps.
    */
-  roads: Array<Road>;
+  alternatives: Array<Alternative>;
   /**
    * The scope, which includes the first step, such as `"timers 3 crashes 1"`.
    */

@@ -21,7 +21,7 @@ import { isDecided } from './failure/verdict.js';
  * @property {Frame} frame - the current frame; each cell's `was` is its value at `frame.since`
  * @property {Frame} narrated - the shown frame, or while the run plays the last key frame before it
  * @property {import('../engine/messages.js').Caption} caption - describes the steps from `frame.since` to `narrated`
- * @property {import('../engine/messages.js').Standing[]} last - the status of the properties at the last frame of the
+ * @property {import('../engine/messages.js').PropertyResult[]} last - the status of the properties at the last frame of the
  *   branch
  * @property {number | null} sinceMs - the time of `frame.since`, if that is not the previous step
  * @property {number} nowMs - the displayed time; no event occurs between the frame's time and this
@@ -60,7 +60,7 @@ import { isDecided } from './failure/verdict.js';
 export function createViewModel() {
   /** @type {{signature: string, frames: Frames} | null} */
   let last = null;
-  /** @type {{at: string, properties: import('../engine/messages.js').Standing[]}} */
+  /** @type {{at: string, properties: import('../engine/messages.js').PropertyResult[]}} */
   let end = { at: '', properties: [] };
   return (lab, view, marksOf) => {
     const status = lab.status();

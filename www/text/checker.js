@@ -6,8 +6,8 @@
 import { alsoNeeded } from './counterexample.js';
 import { count } from './format.js';
 
-/** @typedef {import('../engine/messages.js').HuntKnown} HuntKnown */
-/** @typedef {import('../engine/messages.js').RoadMap} RoadMap */
+/** @typedef {import('../engine/messages.js').SearchStatus} SearchStatus */
+/** @typedef {import('../engine/messages.js').AlternativeList} AlternativeList */
 /** @typedef {import('../engine/messages.js').KnowledgeTable} KnowledgeTable */
 
 /** @param {number} steps */
@@ -19,7 +19,7 @@ const scopeWords = (scope) => scope.replace(/(\d) /g, '$1, ');
 
 /**
  * The progress of a running search.
- * @param {HuntKnown} known
+ * @param {SearchStatus} known
  */
 export function progressWords({ states, bytes, runs, found, report }) {
   const best = found
@@ -31,7 +31,7 @@ export function progressWords({ states, bytes, runs, found, report }) {
 
 /**
  * The heading of a result, and the core's summary with the property's title in place of its id.
- * @param {HuntKnown} known
+ * @param {SearchStatus} known
  * @param {(property: string) => string} titleOf - returns a property's title by id
  * @returns {{sign: '✕' | '✓' | '…', title: string, words: string}}
  */
@@ -56,7 +56,7 @@ export function endingWords({ ending, found, summary, report, conclusion }, titl
 
 /**
  * Everything that the result depends on, a line each: start state, bounds, requests and properties.
- * @param {HuntKnown} known
+ * @param {SearchStatus} known
  */
 export function effortWords({ report }) {
   // The panel shows that detail separately, with its own button.
@@ -75,22 +75,22 @@ export function othersWords(others, title) {
 
 /**
  * Summarises how many alternatives still lead to a failure.
- * @param {RoadMap} map
+ * @param {AlternativeList} map
  */
-export function describeAlternatives({ roads, scope, requests = [] }) {
+export function describeAlternatives({ alternatives, scope, requests = [] }) {
   const asked = requests.length > 0 ? ` Requests: only ${requests.map((words) => `“${words}”`).join(', then ')}.` : '';
   const within = `Remaining bounds: ${scopeWords(scope)}.${asked}`;
-  if (roads.length === 0) return `Nothing could happen here. ${within}`;
-  const failing = roads.filter((alternative) => alternative.found).length;
-  const open = roads.filter((alternative) => describeAlternative(alternative).sign === '…').length;
+  if (alternatives.length === 0) return `Nothing could happen here. ${within}`;
+  const failing = alternatives.filter((alternative) => alternative.found).length;
+  const open = alternatives.filter((alternative) => describeAlternative(alternative).sign === '…').length;
   const fail = failing === 0 ? 'none is known to fail' : `${failing} still ${failing === 1 ? 'fails' : 'fail'}`;
   const undecided = open > 0 ? ` Not decided: ${open}.` : '';
-  return `Of ${count(roads.length, 'thing')} that could happen here, ${fail}.${undecided} ${within}`;
+  return `Of ${count(alternatives.length, 'thing')} that could happen here, ${fail}.${undecided} ${within}`;
 }
 
 /**
  * Describes the outcome of one alternative.
- * @param {import('../engine/messages.js').Road} alternative
+ * @param {import('../engine/messages.js').Alternative} alternative
  * @returns {{sign: '✕' | '✓' | '…', words: string}}
  */
 export function describeAlternative({ ending, provedLines, found }) {
@@ -139,7 +139,7 @@ export function knowledgeWords({ frame, fromFrame, lines, scope, states }) {
 
 /**
  * What a comparison says about the search that found its run.
- * @param {HuntKnown} known
+ * @param {SearchStatus} known
  * @returns {{title: string, facts: [string, string][]}}
  */
 export function searchFacts({ ending, states, runs, report: { bounds } }) {

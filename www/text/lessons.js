@@ -37,11 +37,11 @@ const ANSWERS_MAX = 2;
  */
 export function answersAt(calls, frame) {
   const asked = calls.filter(({ askedFrame }) => askedFrame <= frame).slice(-ANSWERS_MAX);
-  return asked.map(({ node, words, answer, answeredFrame, standing, fits }) => {
+  return asked.map(({ node, words, answer, answeredFrame, status, fits }) => {
     const isAnswered = answeredFrame !== null && answeredFrame <= frame;
     return {
       request: `${words} at ${node}`,
-      answer: isAnswered ? (standing === 'done' ? `“${answer}”` : standing) : 'nothing yet',
+      answer: isAnswered ? (status === 'done' ? `“${answer}”` : status) : 'nothing yet',
       isWrong: isAnswered && !fits,
     };
   });

@@ -61,7 +61,7 @@ export function hintsOf({ hints, show: [line = ''] }, parser) {
  * The text of a mission that was generated from a checker result.
  * @param {Pick<Mission, 'allowed' | 'after'>} mission
  * @param {string} property - its title
- * @param {Pick<import('../engine/messages.js').RuleCard, 'title' | 'breaksWithout'>[]} off - the disabled rules
+ * @param {Pick<import('../engine/messages.js').RuleInfo, 'title' | 'breaksWithout'>[]} off - the disabled rules
  * @returns {Pick<Mission, 'title' | 'text' | 'hints' | 'because'>}
  */
 export function foundWords({ allowed, after }, property, off) {

@@ -8,7 +8,7 @@ import { renderNodeFilter } from './parts/node-filter.js';
 import { valueParts } from './parts/was-now.js';
 import { createWidths } from './parts/widths.js';
 
-/** @typedef {import('../engine/messages.js').SheetCard} SheetCard */
+/** @typedef {import('../engine/messages.js').SheetInfo} SheetInfo */
 /** @typedef {import('../engine/messages.js').Listing} Listing */
 /** @typedef {import('../engine/messages.js').ListedNode} ListedNode */
 /** @typedef {import('../engine/messages.js').ListedRow} ListedRow */
@@ -16,8 +16,8 @@ import { createWidths } from './parts/widths.js';
 
 /**
  * @typedef {object} SheetsData
- * @property {SheetCard[]} sheets
- * @property {SheetCard} sheet - the selected sheet
+ * @property {SheetInfo[]} sheets
+ * @property {SheetInfo} sheet - the selected sheet
  * @property {Listing} listing
  * @property {{node: number, name: string}[]} nodes - all nodes
  * @property {string} node - the node to filter by; '' for all
@@ -118,7 +118,7 @@ function build(host, send) {
 }
 
 /**
- * @param {SheetCard} sheet
+ * @param {SheetInfo} sheet
  * @param {boolean} isNarrow
  * @param {Memory} memory
  */
@@ -169,7 +169,7 @@ function drawNode(body, node, data, memory, send) {
 /**
  * A node's table rows: its items, plus a placeholder if there are none or some are omitted.
  * @param {Pick<ListedNode, 'rows' | 'more'>} node
- * @param {Pick<SheetCard, 'title'>} sheet
+ * @param {Pick<SheetInfo, 'title'>} sheet
  * @returns {Line[]}
  */
 export function linesOf({ rows, more }, sheet) {

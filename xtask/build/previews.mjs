@@ -108,7 +108,7 @@ export function previewsOf(core, glue) {
       if (progress !== 'behind') return progress !== 'events';
     }
   };
-  const first = core.opening();
+  const first = core.initialFrame();
   run(Number.MAX_SAFE_INTEGER, first);
   const start = at(first);
   if (setup.endMs === null || !run(setup.endMs, FRAMES_MAX)) return { '': start };

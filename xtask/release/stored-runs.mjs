@@ -120,7 +120,7 @@ export function shownBy(lab) {
 /** The result of each expectation, and the frame of each written table. @param {any} lab */
 export function checkedBy(lab) {
   return {
-    expectations: lab.status().outcome.expectations.map((/** @type {any} */ { standing }) => standing),
+    expectations: lab.status().outcome.expectations.map((/** @type {any} */ { status }) => status),
     tables: lab.writtenTables().map((/** @type {any} */ { frame }) => frame),
   };
 }

@@ -93,8 +93,8 @@ impl<P: Describe> DynProtocol for Adapter<P> {
         let rules = rules.switches.get_mut::<P, P::Rules>();
         rules.switch(rules.gap().slot(index), is_on);
     }
-    fn param_cards(&self, params: &Value) -> Vec<ParamInfo> {
-        params.get::<P, P::Params>().cards()
+    fn param_infos(&self, params: &Value) -> Vec<ParamInfo> {
+        params.get::<P, P::Params>().infos()
     }
     fn set_param(&self, params: &mut Value, id: &str, value: &str) -> Result<(), ParamError> {
         params.get_mut::<P, P::Params>().set(id, value)

@@ -59,7 +59,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn observes_durable(&self, rules: &Rules) -> bool;
     fn is_on(&self, rules: &Rules, index: usize) -> bool;
     fn switch(&self, rules: &mut Rules, index: usize, is_on: bool);
-    fn param_cards(&self, params: &Value) -> Vec<ParamInfo>;
+    fn param_infos(&self, params: &Value) -> Vec<ParamInfo>;
     fn set_param(&self, params: &mut Value, id: &str, value: &str) -> Result<(), ParamError>;
     fn new_observer(&self) -> Memory;
     fn has_observer(&self) -> bool;
@@ -178,8 +178,8 @@ impl Model for Erased {
     fn switch(rules: &mut Rules, index: usize, is_on: bool) {
         rules.switches.protocol().switch(rules, index, is_on);
     }
-    fn param_cards(params: &Value) -> Vec<ParamInfo> {
-        params.protocol().param_cards(params)
+    fn param_infos(params: &Value) -> Vec<ParamInfo> {
+        params.protocol().param_infos(params)
     }
     fn set_param(params: &mut Value, id: &str, value: &str) -> Result<(), ParamError> {
         params.protocol().set_param(params, id, value)

@@ -50,7 +50,7 @@ impl ParamError {
 /// The parameters of a protocol. `Default` provides the protocol's default values.
 pub trait ParamSet: Data + Default {
     /// All parameters with their current values.
-    fn cards(&self) -> Vec<ParamInfo>;
+    fn infos(&self) -> Vec<ParamInfo>;
 
     /// Parses `value` and assigns it to the parameter `id`.
     ///
@@ -66,7 +66,7 @@ pub trait ParamSet: Data + Default {
 
 /// For protocols without parameters.
 impl ParamSet for () {
-    fn cards(&self) -> Vec<ParamInfo> {
+    fn infos(&self) -> Vec<ParamInfo> {
         Vec::new()
     }
 

@@ -166,7 +166,7 @@ pub enum Requirement<P: Protocol> {
     /// Liveness: the property must hold again within the returned timeout, in milliseconds. The timeout runs from the
     /// last external action (such as a fault or a join) or from when the property stopped holding, whichever is later.
     /// The simulator adds time for round trips beyond 100 ms, in proportion to the size of the cluster.
-    Settles(&'static (dyn Fn(&P::Params) -> u64 + Sync)),
+    Eventually(&'static (dyn Fn(&P::Params) -> u64 + Sync)),
     /// Availability: desirable but not guaranteed, because faults alone can prevent it; for example, having a leader.
     /// Exceeding the returned timeout, in milliseconds, is reported but is not a failure.
     Serves(&'static (dyn Fn(&P::Params) -> u64 + Sync)),

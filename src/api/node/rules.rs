@@ -42,9 +42,9 @@ pub struct RuleGroup {
 /// Usually implemented with [`rule_set!`](crate::rule_set).
 pub trait RuleSet: Data + Default {
     /// The descriptions of all rules, in display order.
-    fn cards() -> &'static [RuleInfo];
+    fn infos() -> &'static [RuleInfo];
 
-    /// Whether the rule at this index in [`cards`](Self::cards) is on; `false` if the index is out of range.
+    /// Whether the rule at this index in [`infos`](Self::infos) is on; `false` if the index is out of range.
     fn is_on(&self, index: usize) -> bool;
 
     /// Switches the rule at this index. Does nothing if the index is out of range.
@@ -70,15 +70,15 @@ pub trait RuleSet: Data + Default {
     /// remaining rules belong to the transport and can be switched only by id, so that `rules none +vote` means the
     /// same over every transport.
     fn own_len() -> usize {
-        Self::cards().len()
+        Self::infos().len()
     }
 
     /// The index of the rule with this id.
     fn find(id: &str) -> Option<usize> {
-        Self::cards().iter().position(|card| card.id == id)
+        Self::infos().iter().position(|info| info.id == id)
     }
 
-    /// The unused cards of a protocol that is [loaded at run time](crate::loaded).
+    /// The unused [`RuleInfo`]s of a protocol that is [loaded at run time](crate::loaded).
     fn gap(&self) -> crate::loaded::Gap {
         crate::loaded::Gap::default()
     }
@@ -90,24 +90,24 @@ pub const RULES_MAX: usize = 128;
 /// Encodes the rules for a worker as a bit set, with rule 0 in the lowest bit. Deriving `Serialize` and `Deserialize`
 /// instead would add 3 kB per protocol.
 pub fn rule_bits<R: RuleSet>(rules: &R) -> u128 {
-    (0..R::cards().len()).rev().fold(0, |bits, index| bits << 1 | u128::from(rules.is_on(index)))
+    (0..R::infos().len()).rev().fold(0, |bits, index| bits << 1 | u128::from(rules.is_on(index)))
 }
 
 /// Decodes the result of [`rule_bits`].
 pub fn rules_of_bits<R: RuleSet>(bits: u128) -> R {
     let mut rules = R::default();
-    (0..R::cards().len()).for_each(|index| rules.switch(index, bits >> index & 1 == 1));
+    (0..R::infos().len()).for_each(|index| rules.switch(index, bits >> index & 1 == 1));
     rules
 }
 
 /// Whether the presets name only existing rules. [`rule_set!`](crate::rule_set) checks this at compile time.
-pub const fn presets_are_known(presets: &[RulePreset], cards: &[RuleInfo]) -> bool {
+pub const fn presets_are_known(presets: &[RulePreset], infos: &[RuleInfo]) -> bool {
     let mut preset = 0;
     while preset < presets.len() {
         let rules = presets[preset].rules;
         let mut rule = 0;
         while rule < rules.len() {
-            if !is_known(rules[rule], cards) {
+            if !is_known(rules[rule], infos) {
                 return false;
             }
             rule += 1;
@@ -118,10 +118,10 @@ pub const fn presets_are_known(presets: &[RulePreset], cards: &[RuleInfo]) -> bo
 }
 
 /// Whether each group starts with an existing rule. See [`presets_are_known`].
-pub const fn groups_are_known(groups: &[RuleGroup], cards: &[RuleInfo]) -> bool {
+pub const fn groups_are_known(groups: &[RuleGroup], infos: &[RuleInfo]) -> bool {
     let mut group = 0;
     while group < groups.len() {
-        if !is_known(groups[group].from, cards) {
+        if !is_known(groups[group].from, infos) {
             return false;
         }
         group += 1;
@@ -129,13 +129,13 @@ pub const fn groups_are_known(groups: &[RuleGroup], cards: &[RuleInfo]) -> bool 
     true
 }
 
-const fn is_known(id: &str, cards: &[RuleInfo]) -> bool {
-    let mut card = 0;
-    while card < cards.len() {
-        if is_same(id.as_bytes(), cards[card].id.as_bytes()) {
+const fn is_known(id: &str, infos: &[RuleInfo]) -> bool {
+    let mut info = 0;
+    while info < infos.len() {
+        if is_same(id.as_bytes(), infos[info].id.as_bytes()) {
             return true;
         }
-        card += 1;
+        info += 1;
     }
     false
 }
@@ -150,7 +150,7 @@ const fn is_same(one: &[u8], other: &[u8]) -> bool {
 
 /// For protocols without rules.
 impl RuleSet for () {
-    fn cards() -> &'static [RuleInfo] {
+    fn infos() -> &'static [RuleInfo] {
         &[]
     }
 
@@ -204,14 +204,14 @@ macro_rules! rule_set {
         }
 
         impl Rules {
-            const CARDS: &[$crate::node::RuleInfo] = &[$($rule::CARD,)+];
+            const INFOS: &[$crate::node::RuleInfo] = &[$($rule::CARD,)+];
         }
 
-        const _: () = assert!(Rules::CARDS.len() <= $crate::node::RULES_MAX, "too many rules: workers receive them as a 128-bit set");
+        const _: () = assert!(Rules::INFOS.len() <= $crate::node::RULES_MAX, "too many rules: workers receive them as a 128-bit set");
         $(const _: () =
-            assert!($crate::node::presets_are_known($presets, Rules::CARDS), "a preset names an unknown rule");)?
+            assert!($crate::node::presets_are_known($presets, Rules::INFOS), "a preset names an unknown rule");)?
         $(const _: () =
-            assert!($crate::node::groups_are_known($groups, Rules::CARDS), "a group starts with an unknown rule");)?
+            assert!($crate::node::groups_are_known($groups, Rules::INFOS), "a group starts with an unknown rule");)?
 
         impl $crate::serde::Serialize for Rules {
             fn serialize<S: $crate::serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -232,8 +232,8 @@ macro_rules! rule_set {
         }
 
         impl $crate::node::RuleSet for Rules {
-            fn cards() -> &'static [$crate::node::RuleInfo] {
-                Self::CARDS
+            fn infos() -> &'static [$crate::node::RuleInfo] {
+                Self::INFOS
             }
 
             $(fn presets() -> &'static [$crate::node::RulePreset] {
@@ -263,25 +263,25 @@ mod tests {
 
     #[test]
     fn presets_and_groups_must_name_existing_rules() {
-        let card = |id| RuleInfo { id, title: "", source: "", breaks_without: "", default: true };
-        let cards = [card("vote"), card("vote_once")];
-        let is_known = |rules| presets_are_known(&[RulePreset { id: "A1", title: "", rules }], &cards);
+        let info = |id| RuleInfo { id, title: "", source: "", breaks_without: "", default: true };
+        let infos = [info("vote"), info("vote_once")];
+        let is_known = |rules| presets_are_known(&[RulePreset { id: "A1", title: "", rules }], &infos);
         assert!(is_known(&[]) && is_known(&["vote_once", "vote"]));
         assert!(!is_known(&["vote_o"]) && !is_known(&["vote", "vote_once_more"]) && !is_known(&[""]));
-        let is_known = |from| groups_are_known(&[RuleGroup { title: "Votes", from }], &cards);
+        let is_known = |from| groups_are_known(&[RuleGroup { title: "Votes", from }], &infos);
         assert!(is_known("vote_once") && !is_known("votes"));
     }
 
     #[test]
     fn a_group_extends_to_the_next_one() {
         #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
-        struct Book;
-        impl RuleSet for Book {
-            fn cards() -> &'static [RuleInfo] {
-                const fn card(id: &'static str) -> RuleInfo {
+        struct Grouped;
+        impl RuleSet for Grouped {
+            fn infos() -> &'static [RuleInfo] {
+                const fn info(id: &'static str) -> RuleInfo {
                     RuleInfo { id, title: "", source: "", breaks_without: "", default: true }
                 }
-                &const { [card("a"), card("b"), card("c"), card("d")] }
+                &const { [info("a"), info("b"), info("c"), info("d")] }
             }
 
             fn is_on(&self, _: usize) -> bool {
@@ -294,7 +294,7 @@ mod tests {
                 &[RuleGroup { title: "First", from: "b" }, RuleGroup { title: "Then", from: "d" }]
             }
         }
-        assert_eq!([0, 1, 2, 3, 9].map(Book::group_of), ["", "First", "First", "Then", "Then"]);
+        assert_eq!([0, 1, 2, 3, 9].map(Grouped::group_of), ["", "First", "First", "Then", "Then"]);
         assert_eq!(<()>::group_of(0), "");
     }
 }

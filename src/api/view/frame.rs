@@ -15,7 +15,7 @@ pub struct Setup {
     /// The scenario's title, or else the protocol's.
     pub title: String,
     /// The protocol.
-    pub protocol: Card,
+    pub protocol: ProtocolLabel,
     /// The transport's keyword.
     pub transport: &'static str,
     /// The key of the module for this protocol and transport. Workers use it to create their nodes.
@@ -51,7 +51,7 @@ pub struct Setup {
 /// The name and summary of a protocol.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
-pub struct Card {
+pub struct ProtocolLabel {
     /// The identifier used in scripts.
     pub key: &'static str,
     /// The display name.
@@ -62,7 +62,7 @@ pub struct Card {
 
 /// The identifier, title and help text of a relation, property or column.
 #[derive(Clone, Debug, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "Card3"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct ItemInfo {
     /// The identifier used in scripts and links.
     pub id: &'static str,
@@ -74,7 +74,7 @@ pub struct ItemInfo {
 
 /// A column of the table.
 #[derive(Clone, Debug, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "ColumnCard"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
 pub struct ColumnInfo {
     /// The identifier used in scripts.
@@ -91,7 +91,7 @@ pub struct ColumnInfo {
 
 /// An additional per-node table, with one row per item.
 #[derive(Clone, Debug, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SheetCard"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
 pub struct SheetInfo {
     /// The identifier used in links.
@@ -108,7 +108,7 @@ pub struct SheetInfo {
 
 /// A rule that can be switched.
 #[derive(Clone, Debug, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "RuleCard"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "RuleInfo"))]
 #[serde(rename_all = "camelCase")]
 pub struct Rule {
     /// The identifier used in scripts.
@@ -158,7 +158,7 @@ pub struct Param {
 
 /// The verdict that a scenario declares.
 #[derive(Clone, Debug, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "VerdictCard"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
 pub struct VerdictInfo {
     /// `"holds"` or `"broken"`.
@@ -228,7 +228,7 @@ pub struct BranchInfo {
 pub struct Outcome {
     /// The status. `"open"` means that the scenario has not ended and nothing has failed yet.
     #[cfg_attr(feature = "typescript", ts(type = "'open' | 'holds' | 'broken'"))]
-    pub standing: &'static str,
+    pub status: &'static str,
     /// A summary: `"❌ broken at frame 37"`, `"✅ holds"`, `"… 3 of 5 expectations checked"`.
     pub words: String,
     /// The frame of the first failure.
@@ -247,7 +247,7 @@ pub struct Expected {
     pub text: String,
     /// `"holds"`, `"broken"`, or `"open"` if it is not decided yet.
     #[cfg_attr(feature = "typescript", ts(type = "'open' | 'holds' | 'broken'"))]
-    pub standing: &'static str,
+    pub status: &'static str,
     /// A one-sentence description of the result.
     pub words: String,
     /// The frame that decided it.
@@ -287,7 +287,7 @@ pub struct Frame {
     /// One row per node.
     pub rows: Vec<Row>,
     /// The status of each property, in the order of `Setup.properties`.
-    pub properties: Vec<PropertyStanding>,
+    pub properties: Vec<PropertyResult>,
     /// Whether each rule is on, in the order of `Setup.rules`.
     pub rules: Vec<bool>,
     /// The current parameters.
@@ -297,14 +297,14 @@ pub struct Frame {
     /// The cut links, one entry per direction.
     pub cuts: Vec<CutLink>,
     /// The active faults, other than cut links and nodes that are down.
-    pub standing: Vec<ActiveFault>,
+    pub active_faults: Vec<ActiveFault>,
     /// The number of messages in flight.
     pub in_flight: usize,
 }
 
 /// A fault that stays active until it is undone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "StandingFault"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct ActiveFault {
     /// The script line that injects it, or else a description.
     pub words: String,
@@ -392,13 +392,13 @@ pub struct Timer {
 
 /// The status of a property.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "Standing"))]
-pub struct PropertyStanding {
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+pub struct PropertyResult {
     /// The identifier used in scripts.
     pub id: &'static str,
     /// `"open"`: it does not hold, but its timeout has not expired. `"unchecked"`: it could not be checked.
     #[cfg_attr(feature = "typescript", ts(type = "'holds' | 'open' | 'broken' | 'unchecked'"))]
-    pub standing: &'static str,
+    pub status: &'static str,
     /// A one-sentence description of the result.
     pub words: String,
     /// The frame since which it has had this status.
@@ -650,7 +650,7 @@ pub struct ClientCall {
     /// `"open"`: no answer yet. `"refused"`: definitely not done. `"unknown"`: answered, but it may or may not take
     /// effect. `"unheard"`: the node was down.
     #[cfg_attr(feature = "typescript", ts(type = "'open' | 'done' | 'refused' | 'unknown' | 'unheard'"))]
-    pub standing: &'static str,
+    pub status: &'static str,
     /// Its position in the longest valid linearization, from 1.
     pub place: Option<usize>,
     /// Whether its answer is consistent with that linearization.
@@ -668,7 +668,7 @@ impl Default for ClientCall {
             answered_frame: None,
             answered_ms: None,
             answer: String::new(),
-            standing: "open",
+            status: "open",
             place: None,
             fits: true,
         }

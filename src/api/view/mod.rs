@@ -32,9 +32,10 @@ pub use diagram::{ByteSpan, Diagram, DiagramBlock, DiagramBody, DiagramPhase, Ru
 pub use domain::Domain;
 pub use formats::{KeyValueModel, MessageFormat, Narration, Narrator, RequestFormat, TimerFormat};
 pub use frame::{
-    ActiveFault, BranchInfo, Card, Cell, Change, Choice, ClientCall, ColumnInfo, CutLink, EnvelopeInfo, Expected,
-    Frame, Grid, GridNode, GridPair, ItemInfo, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell,
-    Outcome, Param, Preset, PropertyStanding, Reason, Row, Rule, Setup, SheetInfo, StoryLine, Timer, VerdictInfo,
+    ActiveFault, BranchInfo, Cell, Change, Choice, ClientCall, ColumnInfo, CutLink, EnvelopeInfo, Expected, Frame,
+    Grid, GridNode, GridPair, ItemInfo, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell,
+    Outcome, Param, Preset, PropertyResult, ProtocolLabel, Reason, Row, Rule, Setup, SheetInfo, StoryLine, Timer,
+    VerdictInfo,
 };
 pub use health::{Assessment, HealthStatus, InFlight, Scheduled};
 pub use phrase::Missed;

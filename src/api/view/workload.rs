@@ -37,7 +37,8 @@ pub struct Workload {
     pub excluded_properties: &'static [&'static str],
     /// Properties that hold even if disks lose data and arbitrary rules are switched.
     pub robust_properties: &'static [&'static str],
-    /// Time to converge after the last fault. `None`: twice [`patience_ms`](super::Describe::patience_ms).
+    /// Time to converge after the last fault. `None`: twice
+    /// [`convergence_timeout_ms`](super::Description::convergence_timeout_ms).
     pub settle_ms: Option<u64>,
     /// Whether a run ends with the protocol's proof: one more request, which all nodes have to show.
     pub ends_with_proof: bool,

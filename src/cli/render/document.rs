@@ -19,7 +19,7 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     let mut out = String::new();
     let view = figure.view(options);
     // At a failure, the element finds the same tables by itself.
-    let named = &figure.moments[if figure.tells_failure { figure.moments.len() - 1 } else { 0 }..];
+    let named = &figure.moments[if figure.explains_failure { figure.moments.len() - 1 } else { 0 }..];
     let first = named.first().map_or(0, |capture| capture.frame.frame);
     let seed = escape_html(&figure.setup.seed);
     let title = escape_html(&figure.setup.title);
@@ -122,5 +122,5 @@ fn chain(figure: &Figure, capture: &Capture) -> impl Iterator<Item = String> {
 
 /// The captions of an explanation's own tables have all its events, so the short chain is enough there.
 fn events<'e>(figure: &Figure, explanation: &'e Explanation) -> &'e [ChainEvent] {
-    lines_after_rows(explanation, if figure.tells_failure { &explanation.short_chain } else { &explanation.chain })
+    lines_after_rows(explanation, if figure.explains_failure { &explanation.short_chain } else { &explanation.chain })
 }

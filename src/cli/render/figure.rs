@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use consensus_lab_api::node::write_duration_ms;
-use consensus_lab_api::view::{Card, ColumnInfo, EnvelopeInfo, Frame, Setup, StoryLine};
+use consensus_lab_api::view::{ColumnInfo, EnvelopeInfo, Frame, ProtocolLabel, Setup, StoryLine};
 use consensus_lab_engine::lab::card::{CardSource, TableCard, table_card};
 use consensus_lab_engine::lab::{Caption, Explanation, Lab, Limits, Moment, Progress, Unit, WrittenTable};
 use consensus_lab_engine::scenario::provenance::counted_steps;
@@ -52,7 +52,7 @@ pub struct Figure {
     /// In frame order, without duplicates.
     pub moments: Vec<Capture>,
     /// Whether the explanation of the last moment has chosen the moments.
-    pub tells_failure: bool,
+    pub explains_failure: bool,
     /// The script's own tables, if they are the moments.
     pub written: Vec<WrittenTable>,
     /// The frame after which steps are counted.
@@ -154,7 +154,7 @@ struct Object<'f> {
     version: u32,
     kind: &'static str,
     title: &'f str,
-    protocol: &'f Card,
+    protocol: &'f ProtocolLabel,
     transport: &'f str,
     seed: &'f str,
     frames: usize,
@@ -184,14 +184,14 @@ impl Figure {
         if options.moments.is_some() || options.is_real_time {
             written.clear();
         }
-        let tells_failure = written.is_empty() && options.tells_failure();
+        let explains_failure = written.is_empty() && options.explains_failure();
         let start_frame = start_frame(text, &scenario, seed);
         let start = counted_steps(text).map(|_| start_frame);
         let mut moments = match frames.first() {
             _ if !written.is_empty() => (0..written.len())
                 .map(|index| Capture::of_written(&mut *lab, &written, index, start))
                 .collect::<Result<_, _>>()?,
-            Some(frame) if tells_failure => Capture::of_failure(&mut *lab, *frame, start)?,
+            Some(frame) if explains_failure => Capture::of_failure(&mut *lab, *frame, start)?,
             _ => Capture::of_frames(&mut *lab, frames, start)?,
         };
         for explanation in moments.iter_mut().filter_map(|moment| moment.explanation.as_mut()) {
@@ -200,7 +200,7 @@ impl Figure {
         // Few text fonts have the emoji that the terminal output uses.
         let mut verdict =
             with_step(&measured.message, measured.given.frame, start_frame).replace('✅', "✓").replace('❌', "✗");
-        if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && measured.given.standing != "broken") {
+        if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && measured.given.status != "broken") {
             verdict += &format!(", but “{}” is violated at frame {}", violated.title, violated.frame);
         }
         let claim = claim_of(&scenario, &measured);
@@ -210,7 +210,7 @@ impl Figure {
             verdict,
             claim,
             moments,
-            tells_failure,
+            explains_failure,
             written,
             start_frame,
         })
@@ -269,7 +269,7 @@ fn claim_of(scenario: &Scenario, measured: &Measured) -> Option<String> {
     if scenario.expectations.is_empty() {
         return None;
     }
-    if measured.given.standing != "broken" {
+    if measured.given.status != "broken" {
         return Some("This run holds.".to_owned());
     }
     let Some(fix) = scenario.fix() else { return Some("This run breaks.".to_owned()) };
@@ -282,7 +282,7 @@ fn frame_of(lab: &mut dyn Lab, moment: &Moment, end_ms: u64) -> Result<usize, Fi
     let status = lab.status();
     let mismatch = |message: String| Err(FigureError::Mismatch(message));
     match *moment {
-        Moment::Opening => Ok(lab.opening().min(status.frames)),
+        Moment::Opening => Ok(lab.initial_frame().min(status.frames)),
         Moment::End => Ok(status.frames),
         Moment::Frame(frame) if frame > status.frames => {
             mismatch(format!("There is no frame {frame}: the run ends at frame {}.", status.frames))

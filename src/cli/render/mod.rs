@@ -141,7 +141,7 @@ impl FigureOptions {
     }
 
     /// Whether the explanation of a failure chooses the tables. Several moments are the author's own choice.
-    fn tells_failure(&self) -> bool {
+    fn explains_failure(&self) -> bool {
         self.view() == View::OverTime && self.moments().len() == 1 && !self.is_real_time
     }
 

@@ -61,5 +61,5 @@ pub fn script(cx: &Context, text: &str, rules: &str, seed: u64) -> Result<String
 }
 
 fn is_broken(scenario: &Scenario, seed: u64) -> bool {
-    measure(scenario, seed).is_ok_and(|measured| measured.given.standing == "broken")
+    measure(scenario, seed).is_ok_and(|measured| measured.given.status == "broken")
 }

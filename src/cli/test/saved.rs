@@ -97,7 +97,7 @@ fn judge(Replay { scenario, measured, remarks, skipped, .. }: &Replay) -> (Verdi
     if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && is_promised(it.property)) {
         return (Verdict::Violated, format!("{} is violated.", violated.property));
     }
-    match measured.given.expectations.iter().find(|it| it.standing == "broken") {
+    match measured.given.expectations.iter().find(|it| it.status == "broken") {
         Some(unmet) => {
             let outcome = if remarks.is_undecided { Verdict::Undecided } else { Verdict::Violated };
             (outcome, format!("Expected “{}”: {}", unmet.text, unmet.words))

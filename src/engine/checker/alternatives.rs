@@ -24,7 +24,7 @@ const ALTERNATIVES_MAX: usize = 200;
 /// A possible next step.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "Road"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct Alternative {
     /// The step as a line of a script.
     pub words: String,
@@ -41,10 +41,10 @@ pub struct Alternative {
 /// The results for all alternatives so far.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "RoadMap"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct AlternativeList {
     /// The possible next steps.
-    pub roads: Vec<Alternative>,
+    pub alternatives: Vec<Alternative>,
     /// The scope, which includes the first step, such as `"timers 3 crashes 1"`.
     pub scope: String,
     /// Whether all searches have ended.
@@ -55,7 +55,7 @@ pub struct AlternativeList {
 pub struct Alternatives {
     start: Start,
     states_max: u64,
-    roads: Vec<Alternative>,
+    alternatives: Vec<Alternative>,
     requests: Vec<String>,
     searcher: Option<Box<dyn Searcher>>,
 }
@@ -69,13 +69,15 @@ impl Alternatives {
         let (mut start, _) = query.starts(registry)?;
         // Any violation counts, whichever rule causes it.
         start.config.fix = Fix::default();
-        let (roads, requests) = list(&start)?;
-        Ok(Self { start, states_max: query.states.unwrap_or(STATES_MAX), roads, requests, searcher: None })
+        let (alternatives, requests) = list(&start)?;
+        Ok(Self { start, states_max: query.states.unwrap_or(STATES_MAX), alternatives, requests, searcher: None })
     }
 
     /// Runs one slice. Returns `true` once all searches have ended.
     pub fn advance(&mut self) -> bool {
-        let Some(index) = self.roads.iter().position(|alternative| alternative.ending.is_none()) else { return true };
+        let Some(index) = self.alternatives.iter().position(|alternative| alternative.ending.is_none()) else {
+            return true;
+        };
         let Start { scenario, seed, config, .. } = &self.start;
         let searcher = self.searcher.get_or_insert_with(|| {
             let config = SearchConfig { first: Some(index), ..config.clone() };
@@ -87,7 +89,7 @@ impl Alternatives {
         }
         if has_ended || searcher.finds().found.is_some() || searcher.progress().states > self.states_max {
             let known = SearchStatus::of(&**searcher, config.scope);
-            let alternative = &mut self.roads[index];
+            let alternative = &mut self.alternatives[index];
             alternative.ending = Some(known.ending);
             alternative.proved_lines = known.proved_lines;
             alternative.found = known.found;
@@ -103,8 +105,8 @@ impl Alternatives {
 
     /// The results so far.
     pub fn known(&self) -> AlternativeList {
-        let is_over = self.roads.iter().all(|alternative| alternative.ending.is_some());
-        AlternativeList { roads: self.roads.clone(), scope: self.start.config.scope.to_string(), is_over }
+        let is_over = self.alternatives.iter().all(|alternative| alternative.ending.is_some());
+        AlternativeList { alternatives: self.alternatives.clone(), scope: self.start.config.scope.to_string(), is_over }
     }
 }
 

@@ -46,7 +46,7 @@ impl Default for SearchConfig {
 
 /// A schedule that violates a property or reaches a condition.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntFound"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct Counterexample {
     /// The violated property; `None` in a search for a condition.
     pub property: Option<&'static str>,
@@ -58,7 +58,7 @@ pub struct Counterexample {
 
 /// A step of a schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntLine"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct ScheduleLine {
     /// The step as a line of a script.
     pub words: String,
@@ -74,7 +74,7 @@ pub struct ScheduleLine {
 /// there.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "Crossroads"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct BranchPoint {
     /// The frame's number.
     pub frame: usize,

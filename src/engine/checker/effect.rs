@@ -35,7 +35,7 @@ pub fn rule_effect(scenario: &Scenario, seed: u64) -> Option<RuleEffect> {
         Some([without?, with?])
     };
     let runs = both(&|_| {})?;
-    let index = runs[0].outcome.expectations.iter().position(|expected| expected.standing == "broken")?;
+    let index = runs[0].outcome.expectations.iter().position(|expected| expected.status == "broken")?;
     let failed = &scenario.expectations[index];
 
     // The judge stops counting once the result is certain, so it gets an amount that is never reached.
@@ -66,15 +66,15 @@ pub fn rule_effect(scenario: &Scenario, seed: u64) -> Option<RuleEffect> {
 
 fn violations(run: &Played<Erased>) -> Vec<&'static str> {
     let is_quiet = run.timeline.here().next_ms().is_none();
-    let violated = run.timeline.here().properties().filter(|(property, standing)| {
-        let fails = matches!(standing.reported(), Finding::Broken { .. });
-        standing.is_broken || (fails && (is_quiet || property.kind == PropertyKind::Availability))
+    let violated = run.timeline.here().properties().filter(|(property, status)| {
+        let fails = matches!(status.reported(), Finding::Broken { .. });
+        status.is_broken || (fails && (is_quiet || property.kind == PropertyKind::Availability))
     });
     violated.map(|(property, _)| property.id).collect()
 }
 
 fn met_at_ms(run: &Played<Erased>) -> Option<u64> {
-    let met = run.outcome.expectations.first().filter(|expected| expected.standing == "holds")?;
+    let met = run.outcome.expectations.first().filter(|expected| expected.status == "holds")?;
     run.timeline.entry(met.frame?).map(|entry| entry.at_ms)
 }
 

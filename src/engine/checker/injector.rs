@@ -170,7 +170,7 @@ impl Injector {
         let mut run = self.point.end_of(self.point.timeline.here(), lines, None);
         let index = run.properties().position(|(it, _)| it.id == property)?;
         let until_ms = at_ms + 2 * run.world().deadline_ms(index);
-        while !run.standings()[index].is_broken && run.advance(until_ms) {}
-        run.standings()[index].is_broken.then(|| Violation { property, end_ms: Some(run.world().now_ms()) })
+        while !run.statuses()[index].is_broken && run.advance(until_ms) {}
+        run.statuses()[index].is_broken.then(|| Violation { property, end_ms: Some(run.world().now_ms()) })
     }
 }

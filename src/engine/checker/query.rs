@@ -23,7 +23,7 @@ const USER_SCRIPT: SearchStart = SearchStart { id: "", title: "", script: "", as
 /// A query to the checker. Empty fields mean the defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntAsked"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchQuery"))]
 pub struct Query {
     /// The protocol's name; empty if the script names it.
     pub protocol: String,
@@ -35,7 +35,7 @@ pub struct Query {
     pub moment: Option<FrameTime>,
     /// The id of a start state, `first`, or `any`, which tries all of them in turn when rules are switched. Empty means
     /// `any` with the default scope and `first` with another.
-    pub opening: String,
+    pub start_state: String,
     /// The ids of rules that are switched off.
     pub off: Vec<String>,
     /// The ids of rules that are switched on.
@@ -115,16 +115,18 @@ impl Query {
         let mut fitting = Vec::new();
         let mut others = Vec::new();
         let all = registry.info(module.key).map_or(&[][..], |info| info.search_starts);
-        for opening in all.iter().filter(|opening| ["", "first", "any", opening.id].contains(&self.opening.as_str())) {
+        for declared in
+            all.iter().filter(|declared| ["", "first", "any", declared.id].contains(&self.start_state.as_str()))
+        {
             let scenario =
-                read_with(registry, &format!("protocol {}\n{transport}{}\n", module.protocol, opening.script), None)?;
+                read_with(registry, &format!("protocol {}\n{transport}{}\n", module.protocol, declared.script), None)?;
             // Switching a rule off shows nothing if it is already off.
             let fits = self.off.iter().all(|rule| is_on(&scenario, rule));
-            if fits { &mut fitting } else { &mut others }.push(self.start(scenario, opening)?);
+            if fits { &mut fitting } else { &mut others }.push(self.start(scenario, declared)?);
         }
         let mut fitting = fitting.into_iter();
         let first = fitting.next().or(others.into_iter().next()).ok_or_else(|| {
-            let ids: Vec<&str> = all.iter().map(|opening| opening.id).collect();
+            let ids: Vec<&str> = all.iter().map(|declared| declared.id).collect();
             Diagnostic::plain(match ids.is_empty() {
                 true => {
                     "The protocol declares no start states (`Description::search_starts`): give a script.".to_owned()
@@ -134,7 +136,7 @@ impl Query {
         })?;
         // Other settings may have another fault model, which only a comparison with the fix can allow for.
         let settings = |start: &Start| {
-            start.scenario.beginning::<Erased>(0).ok().map(|it| (it.rules, Erased::param_cards(&it.params)))
+            start.scenario.beginning::<Erased>(0).ok().map(|it| (it.rules, Erased::param_infos(&it.params)))
         };
         let is_plugin = first.scenario.info()?.loaded.is_some();
         let is_fair =
@@ -150,10 +152,11 @@ impl Query {
 
     /// Whether the search may choose its start state.
     pub(super) fn is_start_free(&self) -> bool {
-        self.script.trim().is_empty() && (self.opening == "any" || (self.opening.is_empty() && self.steps.is_empty()))
+        self.script.trim().is_empty()
+            && (self.start_state == "any" || (self.start_state.is_empty() && self.steps.is_empty()))
     }
 
-    fn start(&self, mut scenario: Scenario, opening: &SearchStart) -> Result<Start, Diagnostic> {
+    fn start(&self, mut scenario: Scenario, declared: &SearchStart) -> Result<Start, Diagnostic> {
         if let Some(id) = self.off.iter().find(|id| self.on.contains(id)) {
             return Err(Diagnostic::plain(format!("The rule “{id}” cannot be both off and on.")));
         }
@@ -162,17 +165,17 @@ impl Query {
         }
         let switches = self.off.iter().map(|id| format!("-{id}")).chain(self.on.iter().map(|id| format!("+{id}")));
         scenario.switch_rules(&switches.collect::<Vec<_>>().join(" "))?;
-        let default_steps = if opening.steps.is_empty() { DEFAULT_STEPS } else { opening.steps };
+        let default_steps = if declared.steps.is_empty() { DEFAULT_STEPS } else { declared.steps };
         // A user's script borrows the requests of the protocol's first start state, which may name other nodes.
         let info = scenario.info()?;
         let roster = scenario.cast(&Roster::default());
-        let source = if *opening == USER_SCRIPT { info.search_starts.first() } else { None };
+        let source = if *declared == USER_SCRIPT { info.search_starts.first() } else { None };
         let any_node = roster.ids().next().map_or("", |node| roster.name(node));
         let is_valid = |words: &&&str| {
             let words = words.replace(NODE, any_node).replace(FRESH, "1");
             info.check_request(&words.split(' ').collect::<Vec<_>>(), &roster).is_ok()
         };
-        let asks = source.unwrap_or(opening).asks.iter().filter(|words| source.is_none() || is_valid(words));
+        let asks = source.unwrap_or(declared).asks.iter().filter(|words| source.is_none() || is_valid(words));
         let asks = asks.map(|words| (*words).to_owned());
         let config = SearchConfig {
             frame: self.moment.map(|moment| moment.frame),
@@ -185,14 +188,14 @@ impl Query {
             bytes_max: self.megabytes.map_or(BYTES_MAX, |megabytes| (megabytes as usize).saturating_mul(1 << 20)),
             fix: Fix { by: self.off.clone(), without: self.on.clone() },
         };
-        let window_ms = self.window_ms.unwrap_or(opening.window_ms).min(TIME_MS_MAX);
+        let window_ms = self.window_ms.unwrap_or(declared.window_ms).min(TIME_MS_MAX);
         let seed = scenario.seed.unwrap_or(SEED);
-        let relevance = self.relevance(opening);
-        Ok(Start { id: opening.id, title: opening.title, seed, scenario, config, window_ms, relevance })
+        let relevance = self.relevance(declared);
+        Ok(Start { id: declared.id, title: declared.title, seed, scenario, config, window_ms, relevance })
     }
 
-    fn relevance(&self, opening: &SearchStart) -> Relevance {
-        let words = opening.script.lines().filter_map(|line| line.strip_prefix("rules ")).flat_map(|it| it.split(' '));
+    fn relevance(&self, declared: &SearchStart) -> Relevance {
+        let words = declared.script.lines().filter_map(|line| line.strip_prefix("rules ")).flat_map(|it| it.split(' '));
         let named: Vec<&str> = words.filter_map(|word| word.strip_prefix('+')).collect();
         if named.is_empty() {
             Relevance::General

@@ -24,7 +24,7 @@ const BUDGET_NAMES: [(&str, &str); 6] = [
 /// A result and everything that it depends on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntReport"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchReport"))]
 #[non_exhaustive]
 pub struct Report {
     /// The result in one or two sentences.
@@ -89,7 +89,7 @@ pub(super) fn describe_limits(mut limits: Vec<Limit>) -> Option<String> {
 
 /// Where a search starts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntStart"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct StartState {
     /// Its name for `--from`; empty if the protocol does not declare it.
@@ -103,7 +103,7 @@ pub struct StartState {
 /// What an exhaustive search covers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntBounds"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchBounds"))]
 #[non_exhaustive]
 pub struct Bounds {
     /// The size of the cluster.
@@ -133,7 +133,7 @@ pub struct Bounds {
 /// What systematic fault injection covers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntInjection"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchInjection"))]
 #[non_exhaustive]
 pub struct Injection {
     /// For how long after the start faults are injected.
@@ -168,7 +168,7 @@ pub(super) struct Caveats<'a> {
 /// What random timed runs have covered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntSampling"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchSampling"))]
 #[non_exhaustive]
 pub struct Sampling {
     /// How many runs were played.
@@ -226,8 +226,8 @@ impl Report {
         }));
         details.extend(self.injection.iter().map(|injection| injection.describe(known)));
         details.extend(self.sampling.iter().map(|sampling| sampling.describe(known.found.is_some())));
-        if known.found.is_none() && known.later_openings > 0 {
-            let states = count(known.later_openings as u64, "more start state", "more start states");
+        if known.found.is_none() && known.later_starts > 0 {
+            let states = count(known.later_starts as u64, "more start state", "more start states");
             details.push(format!("Also tried: {states} of the protocol. Nothing is proved about those."));
         }
         if known.found.is_none() {
@@ -381,8 +381,8 @@ impl SearchStatus {
         if !self.requests.is_empty() {
             line += &format!(" Requests: only {}.", quoted(&self.requests, ", "));
         }
-        if !self.opening.is_empty() {
-            line += &format!(" Start state: {}.", self.opening);
+        if !self.start_title.is_empty() {
+            line += &format!(" Start state: {}.", self.start_title);
         }
         line
     }

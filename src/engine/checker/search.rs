@@ -498,14 +498,14 @@ impl Search {
             known.proved_lines = 0;
             known.proved_steps = None;
             known.interventions = 0;
-            known.opening = found.start.title;
+            known.start_title = found.start.title;
             known.found = Some(found.counterexample.clone());
         }
         if known.ending == Ending::None && self.gap_in_proof().is_some() {
             known.ending = Ending::NothingToSee;
         }
-        let later_openings = later.iter().filter(|search| search.slices > 0).count();
-        SearchStatus { protocol: self.protocol, is_over: self.is_over(), later_openings, ..known }
+        let later_starts = later.iter().filter(|search| search.slices > 0).count();
+        SearchStatus { protocol: self.protocol, is_over: self.is_over(), later_starts, ..known }
     }
 
     /// The result so far, with everything that it depends on.

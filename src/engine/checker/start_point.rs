@@ -39,7 +39,7 @@ pub(super) struct StartPoint {
     pub fixed: Option<Cursor<Erased>>,
     /// Whether a counterexample counts only if, with the fix, all its steps are possible and the property is checked.
     pub must_replay_with_fix: bool,
-    /// Whether an invariant that is violated here already is a result, and no mistake in the query.
+    /// Whether an invariant that is violated here already is a result rather than an error in the query.
     pub may_be_violated: bool,
     /// The largest number in the requests that lead here.
     pub used_value_max: u64,
@@ -173,7 +173,7 @@ impl StartPoint {
             return config.properties.iter().map(known).collect();
         }
         let broken = |id: &str| {
-            self.timeline.here().properties().any(|(property, standing)| property.id == id && standing.is_broken)
+            self.timeline.here().properties().any(|(property, status)| property.id == id && status.is_broken)
         };
         // A user's run that has already failed must not be reported as free of violations. A protocol's start state is
         // only a means to reach others, so there the violated invariants are left out.
@@ -194,7 +194,7 @@ impl StartPoint {
 
     pub fn violated_invariant(&self) -> Option<&'static str> {
         let mut all = self.timeline.here().properties();
-        all.find(|(property, standing)| property.kind == PropertyKind::Safety && standing.is_broken).map(|it| it.0.id)
+        all.find(|(property, status)| property.kind == PropertyKind::Safety && status.is_broken).map(|it| it.0.id)
     }
 
     // ---- lines ----
@@ -254,10 +254,10 @@ impl StartPoint {
 
     pub fn violates(&self, lines: &[Line], violation: Violation) -> bool {
         let end = self.end_of(self.timeline.here(), lines, violation.end_ms);
-        end.properties().any(|(known, standing)| {
+        end.properties().any(|(known, status)| {
             let is_out =
-                known.kind == PropertyKind::Availability && matches!(standing.reported(), Finding::Broken { .. });
-            known.id == violation.property && (standing.is_broken || is_out)
+                known.kind == PropertyKind::Availability && matches!(status.reported(), Finding::Broken { .. });
+            known.id == violation.property && (status.is_broken || is_out)
         })
     }
 
@@ -283,7 +283,7 @@ impl StartPoint {
         self.possible(fixed, &lines).len() == lines.len()
             && end
                 .properties()
-                .any(|(it, standing)| it.id == violation.property && matches!(standing.reported(), Finding::Holds))
+                .any(|(it, status)| it.id == violation.property && matches!(status.reported(), Finding::Holds))
     }
 
     /// Whether the lines are a counterexample to the rules. If they fail with the fix too, `finds` counts them.
@@ -361,13 +361,13 @@ impl StartPoint {
         scenario.verdict = None;
         scenario.expectations.clear();
         let script = write_script(&scenario, self.seed, &self.timeline, &ScriptCursor::default());
-        let Some(rules) = self.ladder_words() else { return script };
+        let Some(rules) = self.ladder_text() else { return script };
         let rules = format!("{:<10} {rules}", "rules");
         script.lines().flat_map(|line| [if line.starts_with("rules ") { &rules } else { line }, "\n"]).collect()
     }
 
     /// The scenario's rules as `ladder X -rule`, if that is shorter than listing how they differ from the defaults.
-    fn ladder_words(&self) -> Option<String> {
+    fn ladder_text(&self) -> Option<String> {
         let info = self.scenario.info().ok()?;
         let rules = self.scenario.beginning::<Erased>(self.seed).ok()?.rules;
         let from_ladder = |ladder: &[&str]| {

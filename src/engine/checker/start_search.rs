@@ -219,7 +219,7 @@ impl StartSearch {
             Some(searcher) => SearchStatus::of(&**searcher, self.scope),
             None => SearchStatus { scope: self.scope.to_string(), ..SearchStatus::default() },
         };
-        known.opening = self.start.title;
+        known.start_title = self.start.title;
         known.moves = self.moves;
         if known.ending == Ending::None && self.vacuity().is_some() {
             known.ending = Ending::NothingToSee;

@@ -8,7 +8,7 @@ use crate::check::{Conclusion, Coverage, Scope, SearchEnd};
 
 /// What a search has established.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntEnding"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchEnding"))]
 pub enum Ending {
     /// Found, and proved shortest within the scope.
     #[serde(rename = "shortest")]
@@ -37,7 +37,7 @@ pub enum Ending {
 /// The results of a search so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "HuntKnown"))]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct SearchStatus {
     /// The protocol's name.
     pub protocol: &'static str,
@@ -77,9 +77,9 @@ pub struct SearchStatus {
     /// The number of moves in random walks.
     pub moves: u64,
     /// A description of the start state; empty if it is the end of the user's script.
-    pub opening: &'static str,
+    pub start_title: &'static str,
     /// The number of further start states that were searched. Nothing is proved about those.
-    pub later_openings: usize,
+    pub later_starts: usize,
     /// Whether the memory limit was reached.
     pub is_full: bool,
     /// The shortest schedule so far.

@@ -54,11 +54,12 @@ fn a_search_starts_at_any_moment_of_a_run() {
 
 #[test]
 fn every_declared_start_state_can_be_searched() {
-    for card in registry().cards() {
-        for opening in registry().info(card.module.key).unwrap().search_starts {
-            let (protocol, transport) = (card.module.protocol.to_owned(), card.module.transport.word().to_owned());
-            let query = Query { protocol, transport, opening: opening.id.to_owned(), ..Query::default() };
-            assert!(Search::with(&registry(), &query).is_ok(), "{} at {}", card.module.key, opening.id);
+    for summary in registry().summaries() {
+        for declared in registry().info(summary.module.key).unwrap().search_starts {
+            let (protocol, transport) =
+                (summary.module.protocol.to_owned(), summary.module.transport.word().to_owned());
+            let query = Query { protocol, transport, start_state: declared.id.to_owned(), ..Query::default() };
+            assert!(Search::with(&registry(), &query).is_ok(), "{} at {}", summary.module.key, declared.id);
         }
     }
 }
@@ -68,7 +69,7 @@ fn an_invalid_query_gets_an_error_message() {
     let refusal =
         |query: Query| Search::with(&registry(), &query).err().map(|diagnostic| diagnostic.message).unwrap_or_default();
     assert!(refusal(Query { protocol: "rafft".into(), ..Query::default() }).contains("no protocol “rafft”"));
-    let protocol = registry().cards()[0].module.protocol.to_owned();
+    let protocol = registry().summaries()[0].module.protocol.to_owned();
     let query = Query { protocol, ..Query::default() };
     let steps = vec![("timer".to_owned(), 1)];
     assert!(refusal(Query { steps, ..query.clone() }).contains("“timer”"));
@@ -76,7 +77,7 @@ fn an_invalid_query_gets_an_error_message() {
     assert_eq!(refusal(Query { steps, ..query.clone() }), "A scope has at most 31 timers.");
     assert!(refusal(Query { off: vec!["nothing".into()], ..query.clone() }).contains("“nothing”"));
     assert!(refusal(Query { properties: vec!["nothing".into()], ..query.clone() }).contains("“nothing”"));
-    assert!(refusal(Query { opening: "nowhere".into(), ..query.clone() }).contains("no such start state"));
+    assert!(refusal(Query { start_state: "nowhere".into(), ..query.clone() }).contains("no such start state"));
     assert!(refusal(Query { reach: vec!["nothing".into()], ..query }).contains("“nothing”"));
     assert!(refusal(Query { script: "nodes".into(), ..Query::default() }).contains("protocol"));
 }

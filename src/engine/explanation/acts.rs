@@ -1,4 +1,4 @@
-//! Picks the [`Act`]s that tell a step: its notes and answers, or else its input, its messages and its cells.
+//! Picks the [`Act`]s that describe a step: its notes and answers, or else its input, its messages and its cells.
 
 use std::cmp::Reverse;
 
@@ -19,15 +19,15 @@ const CHANGES_MAX: usize = 2;
 /// A longer cell does not fit into a sentence.
 const CELL_CHARS_MAX: usize = 16;
 
-/// How much of a step to tell.
+/// How much of a step to describe.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Telling {
+pub(super) enum Verbosity {
     Brief,
     /// For a witness, the turning point and the failure, where any note may be the one that matters.
     Full,
 }
 
-impl Telling {
+impl Verbosity {
     fn notes_max(self, kind: Kind) -> usize {
         match (self, kind) {
             (Self::Brief, Kind::Step) => 2,
@@ -142,13 +142,14 @@ pub(super) fn facts(record: &Record, acts: Vec<Act>) -> StepFacts {
 }
 
 /// What happens in a step. There is at least one act.
-pub(super) fn of_step(record: &Record, failure: &Failure, telling: Telling) -> StepFacts {
+pub(super) fn of_step(record: &Record, failure: &Failure, verbosity: Verbosity) -> StepFacts {
     let step = &record.step;
     let is_bare = is_bare(record, failure);
-    let notes = main_notes(record, telling.notes_max(record.kind));
-    let answers = main_answers(record, telling, !notes.is_empty());
-    // A plug-in's note need not say what set off the step, and at a decisive one that may be the mistake.
-    let has_unsaid_message = failure.info.loaded.is_some() && telling == Telling::Full && record.received().is_some();
+    let notes = main_notes(record, verbosity.notes_max(record.kind));
+    let answers = main_answers(record, verbosity, !notes.is_empty());
+    // A plug-in's note need not say what set off the step, and at a decisive one that may be the bug.
+    let has_unsaid_message =
+        failure.info.loaded.is_some() && verbosity == Verbosity::Full && record.received().is_some();
     let mut acts = Vec::from_iter(input(record, is_bare || has_unsaid_message, &answers));
     acts.extend(notes.iter().map(|index| note_act(record, *index)));
     if notes.is_empty() && answers.is_empty() && record.kind != Kind::Repair {
@@ -158,7 +159,7 @@ pub(super) fn of_step(record: &Record, failure: &Failure, telling: Telling) -> S
     if step.is_cut_short {
         acts.push(Act::IsCutShort);
     }
-    acts.extend(main_changes(record, failure, telling, is_bare));
+    acts.extend(main_changes(record, failure, verbosity, is_bare));
     facts(record, acts)
 }
 
@@ -178,17 +179,17 @@ fn input(record: &Record, is_needed: bool, answers: &[usize]) -> Option<Act> {
     }
 }
 
-/// The indices of the answers to tell. An immediate "done" adds nothing to a note, unless it is the result of a read.
-fn main_answers(record: &Record, telling: Telling, has_notes: bool) -> Vec<usize> {
+/// The indices of the answers to report. An immediate "done" adds nothing to a note, unless it is the result of a read.
+fn main_answers(record: &Record, verbosity: Verbosity, has_notes: bool) -> Vec<usize> {
     let replies = &record.step.replies;
     let is_read = |index: &usize| Erased::is_read(&replies[*index].0);
     let is_implied = |index: &usize| {
         let is_done = replies[*index].1.kind() == AnswerKind::Done;
-        telling == Telling::Brief && record.kind == Kind::Request && has_notes && is_done && !is_read(index)
+        verbosity == Verbosity::Brief && record.kind == Kind::Request && has_notes && is_done && !is_read(index)
     };
     let mut answers: Vec<usize> = (0..replies.len()).filter(|index| !is_implied(index)).collect();
     sort_by_key(&mut answers, |index| !is_read(index));
-    answers.truncate(telling.answers_max());
+    answers.truncate(verbosity.answers_max());
     sort_by_key(&mut answers, |index| *index);
     answers
 }
@@ -197,8 +198,8 @@ fn is_short(cell: &Content) -> bool {
     cell.text.chars().count() <= CELL_CHARS_MAX
 }
 
-/// The changed cells that the notes may not tell: what a restart has forgotten, and what a bare step has done.
-fn main_changes(record: &Record, failure: &Failure, telling: Telling, is_bare: bool) -> Vec<Act> {
+/// The changed cells that the notes may not mention: what a restart has forgotten, and what a bare step has done.
+fn main_changes(record: &Record, failure: &Failure, verbosity: Verbosity, is_bare: bool) -> Vec<Act> {
     let is_only_change = record.kind == Kind::Step && record.changes().len() == 1;
     let is_news = |change: &&Change| {
         let is_marked = failure.is_about(change.column);
@@ -206,7 +207,7 @@ fn main_changes(record: &Record, failure: &Failure, telling: Telling, is_bare: b
             let is_forgotten = !change.was.values.is_empty() && change.was.values != change.now.values;
             return is_forgotten && failure.is_lasting(change.column) && change.now.tone.is_empty();
         }
-        let is_lasting = telling == Telling::Full && record.kind == Kind::Step && failure.is_lasting(change.column);
+        let is_lasting = verbosity == Verbosity::Full && record.kind == Kind::Step && failure.is_lasting(change.column);
         is_bare
             && record.step.replies.is_empty()
             && (is_marked || is_lasting || change.was.tone != change.now.tone || is_only_change)
@@ -217,8 +218,8 @@ fn main_changes(record: &Record, failure: &Failure, telling: Telling, is_bare: b
     changes.into_iter().take(CHANGES_MAX).map(change_act).collect()
 }
 
-/// Whether `record` does at the same node what would be told of `other`: it has its main note, or notes that read like
-/// all those told. If `other` has no note, their inputs are compared.
+/// Whether `record` does at the same node what would be said of `other`: it has its main note, or notes that read like
+/// all those reported. If `other` has no note, their inputs are compared.
 pub(super) fn has_event_of(record: &Record, other: &Record, failure: &Failure) -> bool {
     let Some(&main) = main_notes(other, 1).first() else { return record.has_input_of(other) };
     let Some(node) = other.step.node.filter(|node| record.step.node == Some(*node)) else { return false };
@@ -226,12 +227,13 @@ pub(super) fn has_event_of(record: &Record, other: &Record, failure: &Failure) -
         |note: &Value| Erased::narrate(note, None, failure.world.roster()).sentence(node, failure.world.roster());
     // Notes that differ only in a field that they do not show read the same.
     let reads_alike = |index: &usize| {
-        let told = &other.step.notes[*index];
-        let is_alike = |note| Erased::note_kind(note) == Erased::note_kind(told) && sentence(note) == sentence(told);
+        let original = &other.step.notes[*index];
+        let is_alike =
+            |note| Erased::note_kind(note) == Erased::note_kind(original) && sentence(note) == sentence(original);
         record.step.notes.iter().any(is_alike)
     };
     record.step.notes.contains(&other.step.notes[main])
-        || main_notes(other, Telling::Brief.notes_max(other.kind)).iter().all(reads_alike)
+        || main_notes(other, Verbosity::Brief.notes_max(other.kind)).iter().all(reads_alike)
 }
 
 /// How `good` differs from `own` in its notes, its answers, or the kinds and receivers of its messages. With a slow disk

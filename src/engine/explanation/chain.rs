@@ -1,6 +1,6 @@
 //! Turns what the replays have found into the [`Line`]s of the chain.
 
-use super::acts::{self, Telling};
+use super::acts::{self, Verbosity};
 use super::dropped::Dropped;
 use super::failure::{Failure, Test};
 use super::record::{Kind, Past, Record, index_of};
@@ -100,9 +100,9 @@ impl Builder<'_> {
         let Self { past, failure, known, .. } = *self;
         let is_decisive =
             |index: &usize| [known.cause, known.turn].contains(&Some(*index)) || known.witnesses.contains(index);
-        let telling = if group.iter().any(is_decisive) { Telling::Full } else { Telling::Brief };
+        let verbosity = if group.iter().any(is_decisive) { Verbosity::Full } else { Verbosity::Brief };
         let records = group.iter().map(|index| &past.records[*index]);
-        let mut steps: Vec<StepFacts> = records.map(|record| acts::of_step(record, failure, telling)).collect();
+        let mut steps: Vec<StepFacts> = records.map(|record| acts::of_step(record, failure, verbosity)).collect();
         // The cells of several nodes would bury what they all do.
         if steps.iter().filter(|step| step.node.is_some()).count() > 1 {
             for step in &mut steps {
@@ -159,7 +159,7 @@ impl Builder<'_> {
         if let Some((step, good)) = awaited
             && self.findings.turn.as_ref().map(|turn| past.records[turn.index].frame) != Some(step.frame)
         {
-            let step = acts::of_step(step, failure, Telling::Brief);
+            let step = acts::of_step(step, failure, Verbosity::Brief);
             remarks.push(Remark::Awaited { step, variation: good.variation.clone() });
         }
         let is_end = matches!(&failure.test, Test::Assertion(failed) if failed.when == When::End);

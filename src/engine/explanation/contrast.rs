@@ -1,4 +1,4 @@
-//! Takes one step both as it is and with the fix, and finds the [`Difference`] that tells a reader most.
+//! Takes one step both as it is and with the fix, and finds the [`Difference`] that is most informative.
 
 use super::acts::{self, change_act, shown_cell};
 use super::failure::Failure;

@@ -24,7 +24,7 @@ pub(super) struct Dropped {
 #[derive(Clone, Copy)]
 pub(super) enum How {
     /// The run holds if this step's message never arrives, although its faults stay.
-    Harms,
+    SendsCause,
     /// It sends a message of this kind, the run needs its loss, and nothing sends it again.
     SendsOnce(&'static str),
     /// It is the restart after a crash that the run needs.
@@ -35,7 +35,7 @@ impl Dropped {
     /// A sentence for the step's row.
     pub fn describe(self) -> String {
         match self.how {
-            How::Harms => "The work is dropped here: if this message never arrives, the run holds.".to_owned(),
+            How::SendsCause => "The work is dropped here: if this message never arrives, the run holds.".to_owned(),
             How::SendsOnce(kind) => format!("This {kind} is never sent again. Without its loss, the run holds."),
             How::Forgets => "The cluster stays stuck after this restart. Without the crash, the run holds.".to_owned(),
         }
@@ -59,13 +59,13 @@ pub(super) async fn find(reruns: &mut Reruns<'_>, faults: &Faults) -> Option<Dro
     for Record { frame, step, .. } in later.take(CANDIDATES_MAX) {
         let fingerprint = |step: &Step<Erased>| step.envelope.as_ref().map(Envelope::fingerprint);
         let own = fingerprint(step);
-        // A copy may do the same harm in its place.
+        // A copy may cause the same violation in its place.
         let has_copy = past.records.iter().any(|it| it.frame > *frame && fingerprint(&it.step) == own);
         for copies in [None].into_iter().chain(has_copy.then_some(own)) {
             reruns.withheld = Some(Withheld { frame: *frame, copies });
             let outcome = reruns.outcome(&reruns.unchanged_from(*frame)).await;
             if matches!(outcome, Outcome::Holds { is_as_scripted: true, .. }) {
-                return Some(Dropped { frame: *frame, how: How::Harms });
+                return Some(Dropped { frame: *frame, how: How::SendsCause });
             }
         }
     }

@@ -65,7 +65,7 @@ pub(super) struct Found {
 
 impl Found {
     pub fn by_property(index: usize, here: &Cursor<Erased>, info: &ProtocolInfo) -> Option<Self> {
-        let Finding::Broken { why, cells } = &here.standings().get(index)?.finding else { return None };
+        let Finding::Broken { why, cells } = &here.statuses().get(index)?.finding else { return None };
         let column = |id: &str| info.columns.iter().position(|column| column.id == id);
         let subject = cells.first().map_or(NodeId(0), |(node, _)| *node);
         let words = Erased::narrate(why, None, here.world().roster())

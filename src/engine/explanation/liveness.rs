@@ -84,9 +84,9 @@ pub(super) fn repeats(past: &Past, index: usize, failure: &Failure) -> Option<Re
         let (last_frame, last_ms) = (last.frame, last.step.at_ms);
         Some(Remark::Repeats { frame: record.frame, count: later.len(), last_frame, last_ms, is_identical })
     };
-    // The line may tell of an answer or a cell, which need not be the same again.
-    let may_tell_more = !record.step.replies.is_empty() || (is_bare(record, failure) && !record.changes().is_empty());
-    let identical = if may_tell_more { None } else { count(true, is_identical) };
+    // The line may mention an answer or a cell, which need not be the same again.
+    let may_say_more = !record.step.replies.is_empty() || (is_bare(record, failure) && !record.changes().is_empty());
+    let identical = if may_say_more { None } else { count(true, is_identical) };
     identical.or_else(|| count(false, Record::has_input_of))
 }
 
@@ -108,7 +108,7 @@ pub(super) fn left_behind(records: &[Record]) -> Option<usize> {
 pub(super) fn never_arriving(past: &Past, failure: &Failure) -> Option<Remark> {
     let records = &past.records[past.complete_from..];
     let losses = || records.iter().flat_map(|record| &record.step.lost);
-    let is_fault = |cause| matches!(cause, Cause::Cut | Cause::Trapped | Cause::Chance | Cause::Full);
+    let is_fault = |cause| matches!(cause, Cause::Cut | Cause::Trapped | Cause::Random | Cause::Full);
     let since_repair = records.iter().rev().take_while(|record| record.kind != Kind::Repair);
     let (last, cause) = since_repair
         .flat_map(|record| &record.step.lost)

@@ -11,19 +11,19 @@
 //! 4. `select` abridges those steps to a chain, and `lines` groups them.
 //! 5. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks` and `liveness`.
 //! 6. `outline` picks the lines of the short chain and the steps that get a table, and `scope` their rows and columns.
-//! 7. `wording`, `phrases` and `mistake` write the English of the lines, and `tables` that of the captions.
+//! 7. `wording`, `phrases` and `contrast_text` write the English of the lines, and `tables` that of the captions.
 //!
 //! Nothing here knows a protocol, and all work is bounded in steps, so the result is the same in the page and natively.
 
 mod acts;
 mod chain;
 mod contrast;
+mod contrast_text;
 mod dropped;
 mod failure;
 mod fields;
 mod lines;
 mod liveness;
-mod mistake;
 mod needed;
 mod outline;
 mod phrases;
@@ -93,9 +93,9 @@ pub struct Explanation {
     pub requirement: String,
     /// The events that led to the failure, in the order of time: eight at most. The last is the failure.
     pub chain: Vec<ChainEvent>,
-    /// About five of those events, in fewer words: the mistake, the witnesses and the faults that they need.
+    /// About five of those events, in fewer words: the turning point, the witnesses and the faults that they need.
     pub short_chain: Vec<ChainEvent>,
-    /// The set-up, the mistake and the failure, which is last. A very short run has fewer than three.
+    /// The set-up, the turning point and the failure, which is last. A very short run has fewer than three.
     pub tables: Vec<FailureTable>,
     /// The faults that the failure needs, as sentences. Empty if that is not known.
     pub needs: String,
@@ -148,7 +148,7 @@ pub struct ChainEvent {
     pub frame: usize,
     /// Its time, in milliseconds.
     pub time_ms: f64,
-    /// The frame of its last step. It is `frame` unless the line tells several steps.
+    /// The frame of its last step. It is `frame` unless the line covers several steps.
     pub last_frame: usize,
     /// The time of its last step, in milliseconds.
     pub last_time_ms: f64,

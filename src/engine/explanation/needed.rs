@@ -14,7 +14,8 @@ use crate::world::{Action, World};
 
 /// Only this many of a run's last steps are examined.
 pub(super) const EXAMINED_MAX: usize = 10_000;
-/// For a missed deadline, only this many steps up to its mistake are examined, because they only give the background.
+/// For a missed deadline, only this many steps up to its turning point are examined, because they only give the
+/// background.
 const BEFORE_STALL_MAX: usize = 500;
 /// The number of steps for all subruns after the first. A plug-in's steps are much slower.
 const PLAYED_MAX: usize = 30_000;
@@ -28,7 +29,7 @@ pub(super) async fn find(
     failure: &Failure,
     fuel: &Fuel,
 ) -> (Vec<Taken>, bool) {
-    let last = pinned.iter().copied().max().expect("the failure or the mistake is pinned");
+    let last = pinned.iter().copied().max().expect("the failure or the turning point is pinned");
     let examined_max = if failure.is_missed_deadline() { BEFORE_STALL_MAX } else { EXAMINED_MAX };
     let skipped = last.saturating_sub(examined_max);
     let frames: Vec<usize> = (1..=last).filter(|frame| *frame > skipped || pinned.contains(frame)).collect();

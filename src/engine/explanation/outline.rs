@@ -20,14 +20,14 @@ pub(super) const EARLIER_TABLES: usize = 2;
 /// Indices of lines, in the order of time.
 pub(super) struct Outline {
     /// The turning point. It is known only if a rule prevents the failure.
-    pub mistake: Option<usize>,
+    pub turning_point: Option<usize>,
     /// The lines after which there is a table, apart from the failure's.
     pub tables: Vec<usize>,
     /// The lines of the short chain.
     pub short: Vec<usize>,
 }
 
-pub(super) fn is_mistake(line: &Line) -> bool {
+pub(super) fn is_turning_point(line: &Line) -> bool {
     line.remarks.iter().any(|it| matches!(it, Remark::Instead { .. }))
 }
 
@@ -58,9 +58,9 @@ impl Outline {
         let established: Vec<usize> = precedence.established.iter().filter_map(line_of).collect();
         let others: Vec<usize> = precedence.others.iter().filter_map(line_of).collect();
         let last = lines.len() - 1;
-        let mistake = lines.iter().position(is_mistake);
+        let turning_point = lines.iter().position(is_turning_point);
         let assertion = lines.iter().position(|line| matches!(line.subject, Subject::EarlierAssertion { .. }));
-        let tables = tables(lines, mistake.or(assertion), &established, records);
+        let tables = tables(lines, turning_point.or(assertion), &established, records);
 
         let mut short = vec![last];
         let mut add = |indices: &[usize], lines_max: usize| {
@@ -72,14 +72,14 @@ impl Outline {
                 }
             }
         };
-        add(mistake.or(assertion).as_slice(), LINES_MAX);
+        add(turning_point.or(assertion).as_slice(), LINES_MAX);
         let (of_nodes, faults): (Vec<usize>, Vec<usize>) = established.iter().partition(|it| is_of_node(&lines[**it]));
         add(&of_nodes, LINES_MAX);
         // Without a turning point, the first of the other steps matters more than a table does.
-        add(if mistake.is_some() { &tables } else { &others[..others.len().min(1)] }, LINES_MAX);
+        add(if turning_point.is_some() { &tables } else { &others[..others.len().min(1)] }, LINES_MAX);
         add(&faults, LINES_MAX);
-        add(&others, LINES_MIN + usize::from(mistake.is_none()));
-        Self { mistake, tables, short }
+        add(&others, LINES_MIN + usize::from(turning_point.is_none()));
+        Self { turning_point, tables, short }
     }
 
     /// A line without its circumstances, and with only the main act of each step.
@@ -88,7 +88,7 @@ impl Outline {
         let mut short = line.clone();
         short.remarks.retain(|it| !is_circumstance(it) && !matches!(it, Remark::Lost { .. }));
         // This remark refers to all that the step does.
-        if is_mistake(line) || line.remarks.iter().any(|it| matches!(it, Remark::Repeats { .. })) {
+        if is_turning_point(line) || line.remarks.iter().any(|it| matches!(it, Remark::Repeats { .. })) {
             return short;
         }
         let Subject::Steps(steps) = &mut short.subject else { return short };
@@ -97,8 +97,8 @@ impl Outline {
             let main = main_act(line, step, record);
             let is_kept = |act: &Act| match act {
                 Act::Action | Act::GetsRequest | Act::Answers { .. } | Act::IsCutShort => true,
-                // Without a turning point, the mistake may be in any note.
-                Act::Note { .. } => self.mistake.is_none() || *act == main,
+                // Without a turning point, the bug may be in any note.
+                Act::Note { .. } => self.turning_point.is_none() || *act == main,
                 _ => false,
             };
             if matches!(main, Act::Note { .. } | Act::Answers { .. }) {

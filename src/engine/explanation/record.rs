@@ -16,7 +16,7 @@ use crate::world::{Action, Intervention, Step, World};
 
 /// Of the frames before the last this many, only key frames, external actions and answers are kept.
 pub(super) const RECORDS_MAX: usize = 20_000;
-/// Cells are compared at this many of the last frames, and at so many key frames before those.
+/// Cells are compared at this many of the last frames, and at this many key frames before those.
 pub(super) const WITH_CELLS_MAX: usize = 1_500;
 const KEYS_WITH_CELLS_MAX: usize = 200;
 /// Takes the place of both for a failure that [is a slow wait](Failure::is_slow_wait).
@@ -101,7 +101,7 @@ impl Record {
         matches!(self.kind, Kind::Fault | Kind::Repair)
     }
 
-    /// The node that takes the step, or that the fault strikes.
+    /// The node that takes the step, or that the fault affects.
     pub fn node(&self) -> Option<NodeId> {
         node_of(&self.step)
     }
@@ -153,7 +153,7 @@ impl Record {
     }
 }
 
-/// The node that takes a step, or that its fault strikes.
+/// The node that takes a step, or that its fault affects.
 pub(super) fn node_of(step: &Step<Erased>) -> Option<NodeId> {
     if step.action.target() == Some(Target::Status) { step.action.subject() } else { step.node }
 }

@@ -50,7 +50,7 @@ pub(super) fn lost(past: &Past, index: usize, failure: &Failure) -> Option<Remar
     let mut lost = Vec::new();
     for (envelope, cause) in later.iter().flat_map(|other| &other.step.lost) {
         let is_news = match cause {
-            Cause::Chance | Cause::Full => true,
+            Cause::Random | Cause::Full => true,
             Cause::Cut | Cause::Trapped => failure.found.nodes.contains(&envelope.to),
             _ => false,
         };

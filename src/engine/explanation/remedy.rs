@@ -64,7 +64,7 @@ impl Faults {
             return None;
         }
         let mut losses = reruns.past.records.iter().flat_map(|record| &record.step.lost);
-        let is_lossy = losses.any(|(_, cause)| *cause == Cause::Chance);
+        let is_lossy = losses.any(|(_, cause)| *cause == Cause::Random);
         Some(Needs { faults: self.needed.clone(), is_lossy, until_ms: reruns.required_ms })
     }
 }

@@ -1,4 +1,4 @@
-//! Plays a [`Variation`] of the failing run, and tells whether it has the failure.
+//! Plays a [`Variation`] of the failing run, and reports whether it has the failure.
 //!
 //! A WASI program is slow to replay, so its liveness failures get fewer steps. Such a rerun stops early once no fault
 //! is left, the property holds, and too little time remains for it to be violated.
@@ -313,7 +313,7 @@ impl<'a> Reruns<'a> {
                 run.records.push(recorder.record(before.as_ref(), &cursor, self.failure));
             }
             if let Test::Safety(index) | Test::Liveness(index) = self.failure.test
-                && cursor.standings()[index].is_broken
+                && cursor.statuses()[index].is_broken
                 && !is_shared
                 && !is_elsewhere
             {
@@ -337,9 +337,9 @@ impl<'a> Reruns<'a> {
         match self.failure.test {
             Test::Safety(_) | Test::Liveness(_) if self.is_elsewhere(&cursor, variation) => holds,
             Test::Assertion(_) if was_elsewhere => holds,
-            Test::Safety(index) if !matches!(cursor.standings()[index].finding, Finding::Holds) => None,
+            Test::Safety(index) if !matches!(cursor.statuses()[index].finding, Finding::Holds) => None,
             Test::Liveness(_) if !has_recovered && !self.is_live(&cursor) => None,
-            Test::Assertion(_) if judge.outcome().standing != "holds" => Some(Outcome::Fails),
+            Test::Assertion(_) if judge.outcome().status != "holds" => Some(Outcome::Fails),
             _ if self.moves(relapse.as_mut(), &mut cursor).await => Some(Outcome::Fails),
             _ => holds,
         }
@@ -347,7 +347,7 @@ impl<'a> Reruns<'a> {
 
     /// Whether the property finds something that does not count, by [`Variation::only_at`].
     fn is_elsewhere(&self, here: &Cursor<Erased>, variation: &Variation) -> bool {
-        let finding = self.failure.found.property.map(|index| &here.standings()[index].finding);
+        let finding = self.failure.found.property.map(|index| &here.statuses()[index].finding);
         let Some(Finding::Broken { cells, .. }) = finding else { return false };
         variation.only_at.iter().any(|node| cells.iter().all(|(marked, _)| marked != node))
     }
@@ -385,7 +385,7 @@ impl<'a> Reruns<'a> {
 
     /// Whether the failure is one of liveness, and its property holds here.
     fn is_live(&self, here: &Cursor<Erased>) -> bool {
-        matches!(self.failure.test, Test::Liveness(index) if matches!(here.standings()[index].finding, Finding::Holds))
+        matches!(self.failure.test, Test::Liveness(index) if matches!(here.statuses()[index].finding, Finding::Holds))
     }
 }
 
@@ -458,7 +458,7 @@ impl<'a> Relapse<'a> {
     fn see(&mut self, here: &Cursor<Erased>) {
         let Some(step) = here.step() else { return };
         let is_true = match self.assertion.claim {
-            Claim::Property(index) => matches!(here.standings()[index].reported(), Finding::Holds),
+            Claim::Property(index) => matches!(here.statuses()[index].reported(), Finding::Holds),
             _ if step.needs_check() => offending_cells(self.assertion, here.world()).is_empty(),
             _ => self.is_true,
         };

@@ -58,8 +58,8 @@ pub(super) async fn find(
             Some(dropped) => (stuck::around(dropped.frame, past, failure, &faults), None),
             None => stuck::find(scenario, past, failure),
         };
-        if let Some(mistake) = turn.map(|index| records[*index].frame) {
-            let goal = Vec::from_iter(pinned.iter().copied().filter(|frame| *frame <= mistake));
+        if let Some(turning_point) = turn.map(|index| records[*index].frame) {
+            let goal = Vec::from_iter(pinned.iter().copied().filter(|frame| *frame <= turning_point));
             let (steps, _) = needed::find(timeline, &goal, failure, fuel).await;
             for frame in with_rows(&steps, &goal, records).map(Taken::frame) {
                 repeats.get_or_insert_with(frame, || 0);
@@ -312,7 +312,7 @@ impl<'a> RowWriter<'a> {
         let loss = |it: &Envelope<Value>| {
             Some(match (*self.losses.get(&(it.sent_frame, it.fingerprint()))?)? {
                 Cause::ByHand | Cause::Trapped => "is dropped".to_owned(),
-                Cause::Chance => "is lost".to_owned(),
+                Cause::Random => "is lost".to_owned(),
                 cause => format!("is lost: {cause}"),
             })
         };

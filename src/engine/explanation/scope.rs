@@ -1,5 +1,5 @@
-//! The nodes, columns and frames that an explanation is about: first those that the property reads and the mistake
-//! changes, then those of the chain's other steps, and last those of all the failure's steps.
+//! The nodes, columns and frames that an explanation is about: first those that the property reads and the turning
+//! point changes, then those of the chain's other steps, and last those of all the failure's steps.
 
 use super::chain::Findings;
 use super::failure::Failure;
@@ -16,14 +16,14 @@ use crate::view::CellKind;
 
 /// The steps of a chain.
 pub(super) struct Story<'a> {
-    mistake: Option<Mistake<'a>>,
+    turning_point: Option<TurningPoint<'a>>,
     /// The witnesses, then the steps of the tables, of the short chain and of the whole; in each the latest first.
     steps: Vec<&'a Record>,
     lines: &'a [Line],
 }
 
 /// The turning point, as it is and as it would be with the rule.
-struct Mistake<'a> {
+struct TurningPoint<'a> {
     wrong: &'a Record,
     right: &'a Record,
     /// The column in which they are said to differ.
@@ -32,7 +32,7 @@ struct Mistake<'a> {
 
 impl<'a> Story<'a> {
     pub fn new(records: &'a [Record], findings: &'a Findings, lines: &'a [Line], outline: &Outline) -> Self {
-        let mistake = findings.turn.as_ref().map(|turn| Mistake {
+        let turning_point = findings.turn.as_ref().map(|turn| TurningPoint {
             wrong: &records[turn.index],
             right: record_at(&turn.good.records, records[turn.index].frame),
             column: turn.difference.column(),
@@ -43,13 +43,13 @@ impl<'a> Story<'a> {
         {
             steps.extend(lines[index].steps().iter().map(|step| record_at(records, step.frame)));
         }
-        Self { mistake, steps, lines }
+        Self { turning_point, steps, lines }
     }
 
     pub fn nodes(&self, failure: &Failure) -> Vec<NodeId> {
         let marked = &failure.found.nodes;
         let mut nodes = Vec::from_iter(marked.first().copied());
-        nodes.extend(self.mistake.as_ref().and_then(|mistake| mistake.wrong.node()));
+        nodes.extend(self.turning_point.as_ref().and_then(|turning_point| turning_point.wrong.node()));
         nodes.extend(marked.get(1));
         nodes.extend(self.steps.iter().filter_map(|record| record.node()));
         nodes.extend(marked);
@@ -60,9 +60,10 @@ impl<'a> Story<'a> {
     pub fn columns(&self, failure: &Failure, reads: &[ColumnRead], rows: &Rows) -> Vec<&'static str> {
         let mut read = indices(&Vec::from_iter(reads.iter().map(|read| read.column.as_str())), failure);
         read.extend(failure_columns(failure));
-        // A narrow table has room for two columns: one that the property reads, and one that the mistake gets wrong.
+        // A narrow table has room for two columns: one that the property reads, and one that the turning point gets
+        // wrong.
         let mut columns = Vec::from_iter(read.first().copied());
-        if let Some(Mistake { wrong, right, column }) = self.mistake {
+        if let Some(TurningPoint { wrong, right, column }) = self.turning_point {
             columns.extend(column);
             let changed = [wrong, right].into_iter().flat_map(|record| changed_columns(record, failure));
             let mut differing = changed.filter(|column| wrong.change_of(*column) != right.change_of(*column));
@@ -73,7 +74,7 @@ impl<'a> Story<'a> {
         columns.extend(self.steps.iter().find_map(|record| record.members_column));
         columns.extend(read);
         // Each step gets one column before any gets a second.
-        let steps = || self.mistake.iter().map(|mistake| &mistake.wrong).chain(&self.steps);
+        let steps = || self.turning_point.iter().map(|turning_point| &turning_point.wrong).chain(&self.steps);
         columns.extend(steps().filter_map(|record| changed_columns(record, failure).first().copied()));
         columns.extend(steps().flat_map(|record| changed_columns(record, failure)));
         let of_rows = rows.steps.iter().rev().flat_map(|step| &step.changes).map(|change| change.column.as_str());

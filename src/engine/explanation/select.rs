@@ -111,8 +111,8 @@ fn weight(record: &Record) -> Activity {
     }
 }
 
-/// The steps in the order in which they get a line: the replies of a node in both quorums, the mistake's last
-/// major consequence, the direct causes of the mistake and the failure, and the last requests. The rest
+/// The steps in the order in which they get a line: the replies of a node in both quorums, the turning point's last
+/// major consequence, the direct causes of the turning point and the failure, and the last requests. The rest
 /// go by their [`Activity`].
 fn in_order(records: &[Record], cause: Option<&Record>, steps: &[usize], known: &Known) -> Vec<usize> {
     let latest = || steps.iter().rev().copied().filter(|index| records[*index].kind != Kind::Silent);
@@ -122,15 +122,15 @@ fn in_order(records: &[Record], cause: Option<&Record>, steps: &[usize], known: 
     if let Some(turn) = known.turn.filter(|_| !cause.is_some_and(is_major)) {
         order.extend(latest().take_while(|index| *index > turn).find(|index| is_major(&records[*index])));
     }
-    let mistake = known.turn.and_then(|turn| records.get(turn));
+    let turning_point = known.turn.and_then(|turn| records.get(turn));
     let sender = |record: &Record| index_of(records, record.sender_frame()?).filter(|index| steps.contains(index));
-    order.extend(mistake.and_then(sender));
+    order.extend(turning_point.and_then(sender));
     // What a cluster goes on doing once it is stuck says less than how it got stuck.
     let centre = known.turn.filter(|_| cause.is_none()).unwrap_or(records.len());
     let is_request = |index: &usize| *index < centre && records[*index].kind == Kind::Request;
     order.extend(latest().filter(is_request).take(REQUESTS_MAX));
     order.extend(cause.and_then(sender));
-    if let Some(decisive) = mistake.or(cause) {
+    if let Some(decisive) = turning_point.or(cause) {
         let precedes = |record: &Record| {
             record.frame < decisive.frame && record.node() == decisive.node() && weight(record) > Activity::Routine
         };
@@ -138,8 +138,8 @@ fn in_order(records: &[Record], cause: Option<&Record>, steps: &[usize], known: 
     }
 
     // How the cluster starts up is seldom the story.
-    let is_disturbance = |it: &Record| it.step.at_ms > 0 && matches!(it.kind, Kind::Fault | Kind::Request);
-    let start = records.iter().position(is_disturbance).unwrap_or(0).min(known.turn.unwrap_or(usize::MAX));
+    let is_intervention = |it: &Record| it.step.at_ms > 0 && matches!(it.kind, Kind::Fault | Kind::Request);
+    let start = records.iter().position(is_intervention).unwrap_or(0).min(known.turn.unwrap_or(usize::MAX));
     let mut rest: Vec<usize> = latest().collect();
     sort_by_key(&mut rest, |index| {
         let weight = weight(&records[*index]);

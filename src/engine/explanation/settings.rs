@@ -37,13 +37,13 @@ pub(super) fn changed(scenario: &Scenario) -> Vec<Setting> {
         return settings;
     }
     let world = World::new(beginning);
-    for (given, default) in Erased::param_cards(world.params()).into_iter().zip(&info.params) {
+    for (given, default) in Erased::param_infos(world.params()).into_iter().zip(&info.params) {
         if given.value != default.value {
             let restore = Action::Param { id: given.id.to_owned(), value: default.value.clone() };
             settings.push(Setting { given, default: default.value.clone(), restore });
         }
     }
-    for (given, default) in world.network().options.cards().into_iter().zip(Options::default().cards()) {
+    for (given, default) in world.network().options.infos().into_iter().zip(Options::default().infos()) {
         let is_faster = read_duration_ms(&given.value) < read_duration_ms(&default.value);
         if given.value != default.value && !is_faster {
             let restore = Action::Network { id: given.id.to_owned(), value: default.value.clone() };

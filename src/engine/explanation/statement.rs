@@ -83,7 +83,7 @@ pub struct Line {
 }
 
 impl Line {
-    /// The steps of the failing run that it tells.
+    /// The steps of the failing run that it describes.
     pub fn steps(&self) -> &[StepFacts] {
         match &self.subject {
             Subject::Steps(steps) => steps,

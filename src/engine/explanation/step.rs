@@ -39,7 +39,7 @@ pub struct FailureStep {
     pub frame: usize,
     /// Its time, in milliseconds.
     pub time_ms: f64,
-    /// The node that takes it, or that a fault strikes. Empty if there is none.
+    /// The node that takes it, or that a fault affects. Empty if there is none.
     pub node: String,
     /// What causes it.
     pub input: StepInput,

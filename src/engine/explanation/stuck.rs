@@ -19,7 +19,7 @@ const SCREEN_ROWS: usize = 10;
 
 /// How many rows each part gets.
 #[derive(Clone, Copy)]
-struct Room {
+struct RowLimits {
     /// The last steps that do not repeat, and besides those the last changes.
     last_steps: usize,
     last_changes: usize,
@@ -33,11 +33,23 @@ struct Room {
 }
 
 /// A request gets two round trips among three nodes.
-const AMPLE: Room =
-    Room { last_steps: 8, last_changes: 6, request_steps: 10, exchange: 16, occurrences_min: 3, has_idle_steps: true };
+const AMPLE: RowLimits = RowLimits {
+    last_steps: 8,
+    last_changes: 6,
+    request_steps: 10,
+    exchange: 16,
+    occurrences_min: 3,
+    has_idle_steps: true,
+};
 /// A client's few tries are no exchange here.
-const TIGHT: Room =
-    Room { last_steps: 3, last_changes: 2, request_steps: 5, exchange: 6, occurrences_min: 5, has_idle_steps: false };
+const TIGHT: RowLimits = RowLimits {
+    last_steps: 3,
+    last_changes: 2,
+    request_steps: 5,
+    exchange: 6,
+    occurrences_min: 5,
+    has_idle_steps: false,
+};
 
 /// The frames of the rows, each with the number of other times that its step happens in the exchange; and the node
 /// to whose part the exchange was cut down, if it was.
@@ -48,7 +60,7 @@ pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (Sort
 }
 
 fn find_within(
-    room: Room,
+    limits: RowLimits,
     scenario: &Scenario,
     past: &Past,
     failure: &Failure,
@@ -58,17 +70,17 @@ fn find_within(
     let records = &past.records[..past.records.partition_point(|it| it.step.at_ms <= failure.at_ms())];
     let calm_from = records.iter().rposition(Record::is_outside).map_or(0, |index| index + 1).max(past.complete_from);
     let calm = records.get(calm_from..).unwrap_or_default();
-    let repeating = repeating(calm, failure.at_ms(), room);
+    let repeating = repeating(calm, failure.at_ms(), limits);
     let mut round = one_round(calm, &repeating);
     round.retain(|(record, _)| is_own(record));
-    let exchange_of = cut_down(&mut round, failure, room);
+    let exchange_of = cut_down(&mut round, failure, limits);
     let mut rows = SortedMap::new();
 
     let is_event = |it: &&Record| it.kind != Kind::Silent && is_own(it) && !repeating.contains_key(&pattern(it));
     let is_news = |it: &&Record| {
         it.node().is_some() || it.kind == Kind::Request || it.step.action.target() == Some(Target::Links)
     };
-    let of_request = awaited_request(records, failure, room);
+    let of_request = awaited_request(records, failure, limits);
     // A client's other tries would crowd out the steps that have led to the stall.
     let is_idle_try = |it: &Record| it.kind == Kind::Request && it.sent.is_empty() && it.changes().is_empty();
     let is_news =
@@ -76,7 +88,7 @@ fn find_within(
     for frame in &of_request {
         rows.insert(*frame, 0);
     }
-    for record in records.iter().rev().filter(is_event).filter(is_news).take(room.last_steps) {
+    for record in records.iter().rev().filter(is_event).filter(is_news).take(limits.last_steps) {
         rows.insert(record.frame, 0);
     }
     // The first message that a link loses may be the one that the cluster is still waiting for.
@@ -100,17 +112,17 @@ fn find_within(
         rows.insert(frame, 0);
     }
     let mut written: Vec<(NodeId, usize)> = round.iter().flat_map(|(record, _)| cells(record)).collect();
-    let rows_max = rows.len() + room.last_changes;
-    let is_cause = |it: &&Record| room.has_idle_steps || of_request.first().is_none_or(|first| it.frame < *first);
+    let rows_max = rows.len() + limits.last_changes;
+    let is_cause = |it: &&Record| limits.has_idle_steps || of_request.first().is_none_or(|first| it.frame < *first);
     for record in records.iter().rev().filter(is_own).filter(is_cause) {
         let last: Vec<_> = cells(record).filter(|cell| !written.contains(cell)).collect();
-        let is_marked = failure.found.cells.iter().take(room.last_changes).any(|cell| last.contains(cell));
+        let is_marked = failure.found.cells.iter().take(limits.last_changes).any(|cell| last.contains(cell));
         if is_marked || (!last.is_empty() && rows.len() < rows_max) {
             rows.insert(record.frame, 0);
         }
         written.extend(last);
     }
-    if !room.has_idle_steps {
+    if !limits.has_idle_steps {
         let shown = Vec::from_iter(records.iter().filter(|record| rows.contains_key(&record.frame)));
         for record in shown.iter().filter(|record| adds_nothing(record, &shown, &round, &of_request)) {
             rows.remove(&record.frame);
@@ -160,7 +172,7 @@ pub(super) fn around(dropped: usize, past: &Past, failure: &Failure, faults: &[u
 }
 
 /// If a plug-in owes an answer: the frame of that request, and of the first steps that its messages have caused.
-fn awaited_request(records: &[Record], failure: &Failure, room: Room) -> Vec<usize> {
+fn awaited_request(records: &[Record], failure: &Failure, limits: RowLimits) -> Vec<usize> {
     let Test::Assertion(Expectation { claim: Claim::Answer { request: words, .. }, .. }) = &failure.test else {
         return Vec::new();
     };
@@ -173,7 +185,7 @@ fn awaited_request(records: &[Record], failure: &Failure, room: Room) -> Vec<usi
     };
     let mut frames = vec![records[first].frame];
     for record in &records[first..] {
-        if frames.len() < room.request_steps
+        if frames.len() < limits.request_steps
             && record.step.node.is_some()
             && record.sender_frame().is_some_and(|it| frames.contains(&it))
         {
@@ -217,14 +229,14 @@ fn pattern(record: &Record) -> u64 {
 }
 
 /// The steps of each pattern that is still recurring at the deadline.
-fn repeating(calm: &[Record], deadline_ms: u64, room: Room) -> SortedMap<u64, Vec<&Record>> {
+fn repeating(calm: &[Record], deadline_ms: u64, limits: RowLimits) -> SortedMap<u64, Vec<&Record>> {
     let mut all: SortedMap<u64, Vec<&Record>> = SortedMap::new();
     for record in calm.iter().filter(|it| it.kind == Kind::Step && it.step.node.is_some()) {
         all.get_or_insert_with(pattern(record), Vec::new).push(record);
     }
     all.retain(|_, steps| {
         let (first_ms, last_ms) = (steps[0].step.at_ms, steps[steps.len() - 1].step.at_ms);
-        steps.len() >= room.occurrences_min && deadline_ms - last_ms < last_ms - first_ms
+        steps.len() >= limits.occurrences_min && deadline_ms - last_ms < last_ms - first_ms
     });
     all
 }
@@ -253,9 +265,9 @@ fn one_round<'a>(calm: &'a [Record], repeating: &SortedMap<u64, Vec<&Record>>) -
 }
 
 /// Reduces a long round to the part of one node, and returns that node if any step has gone.
-fn cut_down(round: &mut Vec<(&Record, usize)>, failure: &Failure, room: Room) -> Option<NodeId> {
+fn cut_down(round: &mut Vec<(&Record, usize)>, failure: &Failure, limits: RowLimits) -> Option<NodeId> {
     let length = round.len();
-    if length <= room.exchange {
+    if length <= limits.exchange {
         return None;
     }
     let takes_part =

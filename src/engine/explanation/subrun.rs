@@ -1,4 +1,4 @@
-//! Plays some of a run's steps without the others, and tells whether they still lead to its failure.
+//! Plays some of a run's steps without the others, and reports whether they still lead to its failure.
 //!
 //! Nothing is scheduled or drawn at random here. Each step happens at its own time, with the message that it had in the
 //! run, and a message that no step delivers stays in flight. A step is skipped if it has become impossible, or if it no
@@ -118,7 +118,7 @@ impl<'a> Subruns<'a> {
             return None;
         }
         let mut sent = world.take_envelopes();
-        sent.extend(step.lost.iter().filter(|(_, cause)| *cause == Cause::Chance).map(|(it, _)| it.clone()));
+        sent.extend(step.lost.iter().filter(|(_, cause)| *cause == Cause::Random).map(|(it, _)| it.clone()));
         let is_sent = |receiver: &&usize| {
             let awaited = self.run[**receiver].step.envelope.as_ref();
             awaited.is_some_and(|awaited| sent.iter().any(|it| it.fingerprint() == awaited.fingerprint()))
@@ -193,7 +193,7 @@ impl<'a> Subruns<'a> {
         for (place, stage) in stages.iter_mut().enumerate() {
             self.spend().await;
             cursor.adopt(stage.world.clone(), stage.step.clone());
-            if cursor.standings()[property].is_broken && !self.run[stage.index].is_violated {
+            if cursor.statuses()[property].is_broken && !self.run[stage.index].is_violated {
                 return false;
             }
             if place.is_multiple_of(stride) {
@@ -213,7 +213,7 @@ impl<'a> Subruns<'a> {
                 _ = cursor.take(now_ms, timeout);
             }
         }
-        cursor.standings()[property].is_broken
+        cursor.statuses()[property].is_broken
     }
 }
 

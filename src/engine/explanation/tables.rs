@@ -1,11 +1,11 @@
-//! The tables that tell a failure. Their captions share out the lines of the chain, in order, and so claim nothing that
-//! the chain does not.
+//! The tables that explain a failure. Their captions share out the lines of the chain, in order, and so claim nothing
+//! that the chain does not.
 
 use std::ops::Range;
 
 use serde::Serialize;
 
-use super::mistake::heading;
+use super::contrast_text::heading;
 use super::outline::{EARLIER_TABLES, Outline, frame_after, is_circumstance, main_act, main_step};
 use super::record::{Record, record_at};
 use super::scope::{changed_columns, declared_columns, failure_columns};
@@ -13,7 +13,7 @@ use super::statement::{Act, Difference, Line, Remark, Subject};
 use super::wording::Writer;
 use crate::erased::Erased;
 use crate::lab::actions::request_text;
-use crate::lab::words::{beginning, envelope_words};
+use crate::lab::words::{beginning, envelope_text};
 use crate::model::Presentation;
 use crate::node::{NodeId, Roster};
 use crate::scenario::envelope_kind;
@@ -39,13 +39,15 @@ pub struct FailureTable {
     pub since: usize,
     /// Its time, in milliseconds. That of a deadline can be later than its frame.
     pub time_ms: f64,
-    /// Its event, or at the mistake what is wrong, without a full stop. It is empty if the chain has no line for this table.
+    /// Its event, or at the turning point what is wrong, without a full stop. It is empty if the chain has no line for
+    /// this table.
     pub headline: String,
     /// The events of the chain since the previous table, in sentences. It may be empty.
     pub text: String,
-    /// What would have happened instead in a run that holds. Empty except at the mistake.
+    /// What would have happened instead in a run that holds. Empty except at the turning point.
     pub instead: String,
-    /// The message or timer that the mistake's step handles, what it sends, and what it fails to send. Empty elsewhere.
+    /// The message or timer that the turning point's step handles, what it sends, and what it fails to send. Empty
+    /// elsewhere.
     pub messages: Vec<String>,
     /// The ids of the columns that the headline is about, the most important first.
     pub columns: Vec<&'static str>,
@@ -72,25 +74,26 @@ pub(super) fn write(writer: Writer<'_>, lines: &[Line], outline: &Outline) -> Ve
     tables
 }
 
-/// The table after the last of the lines that it tells.
-fn table(writer: Writer<'_>, lines: &[Line], told: Range<usize>, outline: &Outline) -> FailureTable {
-    let own = &lines[told.end - 1];
+/// The table after the last of the lines that it covers.
+fn table(writer: Writer<'_>, lines: &[Line], range: Range<usize>, outline: &Outline) -> FailureTable {
+    let own = &lines[range.end - 1];
     let event = writer.event(own);
-    let headline = if told.end == lines.len() { writer.failure.headline.clone() } else { headline(writer, own) };
+    let headline = if range.end == lines.len() { writer.failure.headline.clone() } else { headline(writer, own) };
     let text_of = |index: usize| {
-        // Without a turning point, the mistake may be in any detail.
-        let is_suspect = outline.mistake.map_or(outline.short.contains(&index), |mistake| mistake == index);
+        // Without a turning point, the bug may be in any detail.
+        let is_suspect =
+            outline.turning_point.map_or(outline.short.contains(&index), |turning_point| turning_point == index);
         if !is_suspect && index + 1 < lines.len() {
-            let writer = Writer { has_causes: told.len() <= WITH_CAUSES_MAX && index + 1 < told.end, ..writer };
+            let writer = Writer { has_causes: range.len() <= WITH_CAUSES_MAX && index + 1 < range.end, ..writer };
             return writer.event(&outline.shortened(lines, index, writer.records)).text;
         }
         let mut line = lines[index].clone();
         line.remarks.retain(|it| !is_circumstance(it));
         writer.event(&line).text
     };
-    let mut sentences: Vec<String> = told.clone().map(text_of).collect();
+    let mut sentences: Vec<String> = range.clone().map(text_of).collect();
     let repeat = format!("{headline}.");
-    let mut remarks = lines[told.clone()].iter().flat_map(|line| &line.remarks);
+    let mut remarks = lines[range.clone()].iter().flat_map(|line| &line.remarks);
     let looks_ahead = remarks.any(|it| matches!(it, Remark::Ends { .. } | Remark::Repeats { .. }));
     if sentences.pop_if(|last| *last == repeat && !looks_ahead).is_some() && !sentences.is_empty() {
         sentences.insert(0, "Before that:".to_owned());
@@ -99,8 +102,8 @@ fn table(writer: Writer<'_>, lines: &[Line], told: Range<usize>, outline: &Outli
         let found = writer.failure.found.words.split(". ").next().filter(|found| *found != headline);
         *last = last.replacen(&format!(" {repeat}"), &found.map(|found| format!(" {found}.")).unwrap_or_default(), 1);
     }
-    let mistake = outline.mistake.filter(|index| told.contains(index)).map(|index| &lines[index]);
-    let columns = if told.end == lines.len() { failure_columns(writer.failure) } else { columns(writer, own) };
+    let turning_point = outline.turning_point.filter(|index| range.contains(index)).map(|index| &lines[index]);
+    let columns = if range.end == lines.len() { failure_columns(writer.failure) } else { columns(writer, own) };
     FailureTable {
         columns: columns.into_iter().map(|column| writer.failure.info.columns[column].id).collect(),
         frame: event.last_frame,
@@ -108,12 +111,12 @@ fn table(writer: Writer<'_>, lines: &[Line], told: Range<usize>, outline: &Outli
         time_ms: event.last_time_ms,
         headline,
         text: sentences.join(" "),
-        instead: mistake.map(|line| writer.event(line).instead).unwrap_or_default(),
-        messages: mistake.map(|line| messages(writer, line)).unwrap_or_default(),
+        instead: turning_point.map(|line| writer.event(line).instead).unwrap_or_default(),
+        messages: turning_point.map(|line| messages(writer, line)).unwrap_or_default(),
     }
 }
 
-/// The frame of the mistake and what is wrong there, if a line has it.
+/// The frame of the turning point and what is wrong there, if a line has it.
 fn difference(line: &Line) -> Option<(usize, &Difference)> {
     line.remarks.iter().find_map(|remark| match remark {
         Remark::Instead { frame, difference, .. } => Some((*frame, difference)),
@@ -158,15 +161,15 @@ fn headline(writer: Writer<'_>, line: &Line) -> String {
     text.strip_suffix('.').unwrap_or(&text).to_owned()
 }
 
-fn messages(writer: Writer<'_>, mistake: &Line) -> Vec<String> {
-    let Some(step) = main_step(mistake) else { return Vec::new() };
+fn messages(writer: Writer<'_>, turning_point: &Line) -> Vec<String> {
+    let Some(step) = main_step(turning_point) else { return Vec::new() };
     let record = record_at(writer.records, step.frame);
     let roster = &*writer.failure.names;
     let Some(name) = step.node.map(|node| roster.name(node)) else { return Vec::new() };
     let missing = |message: String| format!("Missing: {message}");
     let (handled, sent) = (input(record, name, roster), output(&record.sent, name, roster));
     let mut unsent = Vec::new();
-    if let Some((frame, Difference::Otherwise { .. })) = difference(mistake) {
+    if let Some((frame, Difference::Otherwise { .. })) = difference(turning_point) {
         unsent.extend(record_at(writer.good, frame).sent.iter().filter(|sent| !record.sent.contains(sent)));
     }
     handled.into_iter().chain(sent).chain(output(&unsent, name, roster).map(missing)).collect()
@@ -176,7 +179,7 @@ fn input(record: &Record, name: &str, roster: &Roster) -> Option<String> {
     match (&record.step.envelope, &record.step.action) {
         (Some(envelope), _) => {
             let route = format!("{} {} → {name}", envelope_kind::<Erased>(envelope), roster.name(envelope.from));
-            let content = beginning(&envelope_words::<Erased>(envelope, roster), CONTENT_CHARS_MAX);
+            let content = beginning(&envelope_text::<Erased>(envelope, roster), CONTENT_CHARS_MAX);
             Some(if content.is_empty() { route } else { format!("{route}: {content}") })
         }
         (_, Action::Request { request, .. }) => Some(format!("“{}” → {name}", request_text::<Erased>(request, roster))),

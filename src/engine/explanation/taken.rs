@@ -75,7 +75,7 @@ pub(super) async fn replay(
         if frames.binary_search(&frame).is_ok() {
             let mut sent: Vec<_> = sent_in(step, here.world()).cloned().collect();
             sort_by_key(&mut sent, |envelope| envelope.id);
-            let is_violated = failure.found.property.is_some_and(|index| here.standings()[index].is_broken);
+            let is_violated = failure.found.property.is_some_and(|index| here.statuses()[index].is_broken);
             all.push(Taken { step: step.clone(), before, after, sent, is_violated, changes: OnceCell::new() });
         }
     }

@@ -4,7 +4,7 @@
 //! 2. Of two replays that differ only in whether this step has the fix, one has the failure, at the same nodes, and
 //!    the other does not.
 //!
-//! If a step causes the failure, all later steps of both replays have the fix, so the mistake is the point of no return.
+//! If a step causes the failure, all later steps of both replays have the fix, so that step is the point of no return.
 //! A missed deadline can often be averted up to the last moment, which says little. There, the fix is applied for as
 //! short a [`Stretch`] as will do.
 //!
@@ -39,7 +39,7 @@ pub(super) async fn find(
     let suspects = suspects(&reruns, timeline, fix).await?;
     let mut search = Search { reruns: reruns.for_stretches(), timeline, fix: fix.clone(), suspects };
     let mut stretch = search.stretch(witnesses).await?;
-    // The same bug may strike in several places, and the step may belong to another of them.
+    // The same bug may occur in several places, and the step may belong to another of them.
     if !search.needs(stretch, stretch.first_frame).await? {
         search.fix.only_at.clone_from(&search.reruns.failure.found.nodes);
         stretch = search.stretch(witnesses).await?;

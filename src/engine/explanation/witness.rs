@@ -1,8 +1,9 @@
 //! Finds the witnesses of a failure: the steps that make the property fail, such as both elections of one term.
 //!
 //! A property reads the observer and the nodes' states, so both are varied until its finding changes. The observer is
-//! told the run again, with answers turned into "unknown" and with states left out. For linearizability that leaves the
-//! conflicting operations. Then each node is moved back through its earlier states. No protocol needs code for this.
+//! given the run again, with answers turned into "unknown" and with states left out. For linearizability that leaves
+//! the conflicting operations. Then each node is moved back through its earlier states. No protocol needs code for
+//! this.
 //!
 //! A step is a witness if the property finds something else without it. A plug-in may throw on such an altered run, and
 //! that error is ignored.
@@ -35,7 +36,7 @@ const STUCK_NODES_MAX: usize = 2;
 /// The number of witnesses of an assertion.
 const OF_ASSERTION_MAX: usize = 3;
 
-/// What the observer was told up to the failure.
+/// What the observer received up to the failure.
 pub(super) struct Observations {
     /// The observer before the first of `log`.
     initial: Memory,
@@ -341,7 +342,7 @@ impl<'a> Search<'a> {
         Some(())
     }
 
-    /// The observer after it has been told a part of the log.
+    /// The observer after it has received a part of the log.
     async fn observer(&mut self, before: &Memory, part: Range<usize>) -> Option<Memory> {
         let mut seen = before.clone();
         for index in part {

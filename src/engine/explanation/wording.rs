@@ -1,9 +1,9 @@
 //! Writes the English of an explanation from its [`Statements`]. Nothing is chosen or counted here.
 
 use super::acts::{fault_noun, is_bare};
+use super::contrast_text::of_value;
 use super::failure::Failure;
-use super::mistake::of_value;
-use super::outline::is_mistake;
+use super::outline::is_turning_point;
 use super::phrases::{negated, of_acts, shown_change};
 use super::record::{Change, Record, record_at};
 use super::statement::{Difference, Line, Needs, Remark, Statements, StepFacts, Subject, Variation};
@@ -12,7 +12,7 @@ use crate::collections::sort_by_key;
 use crate::erased::Erased;
 use crate::lab::actions::Description;
 use crate::lab::caption::{clock, sentences_of};
-use crate::lab::words::{beginning, envelope_words};
+use crate::lab::words::{beginning, envelope_text};
 use crate::model::Presentation;
 use crate::network::Cause;
 use crate::node::NodeId;
@@ -33,7 +33,7 @@ pub(super) struct Writer<'a> {
     /// The steps of the failing run, and of the variation that the statements refer to.
     pub records: &'a [Record],
     pub good: &'a [Record],
-    /// Whether a note is told with the cause that its protocol gives.
+    /// Whether a note is shown with the cause that its protocol gives.
     pub has_causes: bool,
 }
 
@@ -84,8 +84,8 @@ impl Writer<'_> {
         Explanation { statements, ..explanation }
     }
 
-    fn text(&self, described: Vec<Description>, opening: &str) -> String {
-        sentences_of(described, opening, &self.failure.names)
+    fn text(&self, described: Vec<Description>, prefix: &str) -> String {
+        sentences_of(described, prefix, &self.failure.names)
     }
 
     fn sentence(&self, node: Option<NodeId>, phrase: Phrase) -> String {
@@ -106,9 +106,9 @@ impl Writer<'_> {
         phrases
     }
 
-    /// Only the mistake keeps its causes.
+    /// Only the turning point keeps its causes.
     fn brief_event(&self, line: &Line) -> ChainEvent {
-        Self { has_causes: is_mistake(line), ..*self }.event(line)
+        Self { has_causes: is_turning_point(line), ..*self }.event(line)
     }
 
     pub fn event(&self, line: &Line) -> ChainEvent {
@@ -121,8 +121,8 @@ impl Writer<'_> {
                 ChainEvent { instead, ..ChainEvent::at(*frame, *at_ms, format!("{headline}.")) }
             }
             Subject::Deadline { at_ms, is_end } => {
-                let opening = if *is_end { "The run ends" } else { "Time is up" };
-                ChainEvent::at(failure.frame, *at_ms, format!("{opening}. {}.", failure.headline))
+                let prefix = if *is_end { "The run ends" } else { "Time is up" };
+                ChainEvent::at(failure.frame, *at_ms, format!("{prefix}. {}.", failure.headline))
             }
         };
         // The headline of an assertion may not say what was found.
@@ -154,7 +154,7 @@ impl Writer<'_> {
         if details.any(|other| other != detail) {
             detail.clear();
         }
-        // The line may also tell of faults at other nodes.
+        // The line may also mention faults at other nodes.
         if steps.len() > 1 && !detail.is_empty() {
             let nodes: Vec<NodeId> = of_nodes.iter().filter_map(|step| step.node).collect();
             detail = format!("At {}: {detail}", self.names(&nodes));
@@ -171,7 +171,7 @@ impl Writer<'_> {
         let is_raw = failure.info.loaded.is_some() || is_bare(record, failure);
         let mut parts = Vec::new();
         if let Some((envelope, (kind, from))) = record.step.envelope.as_ref().zip(record.received()) {
-            let content = beginning(&envelope_words::<Erased>(envelope, roster), MESSAGE_CHARS_MAX);
+            let content = beginning(&envelope_text::<Erased>(envelope, roster), MESSAGE_CHARS_MAX);
             if is_raw && !content.is_empty() {
                 parts.push(format!("{kind} from {} ({content})", roster.name(from)));
             }
@@ -253,8 +253,8 @@ impl Writer<'_> {
                 )
             }
             Remark::Awaited { step, variation } => {
-                let opening = format!("{}at {} ", self.condition(variation, event), clock(step.at_ms));
-                self.text(self.phrases(self.good, step), &opening)
+                let prefix = format!("{}at {} ", self.condition(variation, event), clock(step.at_ms));
+                self.text(self.phrases(self.good, step), &prefix)
             }
             Remark::Warning(warning) => warning.clone(),
             Remark::Instead { frame, difference, variation, .. } => {
@@ -276,7 +276,7 @@ impl Writer<'_> {
     }
 
     fn instead(&self, own: &Record, difference: &Difference, condition: &str) -> String {
-        let mut opening = format!("{condition}, ");
+        let mut prefix = format!("{condition}, ");
         let described = match difference {
             Difference::Otherwise { other, omits } => {
                 let omitted = omits.iter().map(|act| negated(own, act, self.failure));
@@ -286,11 +286,11 @@ impl Writer<'_> {
                 vec![(own.step.node, of_value(aspect, wrong, good, self.failure).right)]
             }
             Difference::Stalls { later, .. } => {
-                opening += &format!("at {} ", clock(later.at_ms));
+                prefix += &format!("at {} ", clock(later.at_ms));
                 self.phrases(self.good, later)
             }
         };
-        self.text(described, &opening)
+        self.text(described, &prefix)
     }
 
     fn needs(&self, needs: &Needs) -> String {

@@ -10,7 +10,7 @@ use super::svg::Drawing;
 use super::table::Table;
 use super::text::Font;
 use super::words::sentences;
-use super::{escape_html, escape_markdown, scene};
+use super::{cluster, escape_html, escape_markdown};
 use crate::lab::card::{CardNode, TableCard};
 
 /// Between the cards, and around them.
@@ -230,7 +230,7 @@ impl<'c> Cards<'c> {
         match self.body {
             CardBody::Whole | CardBody::Picture => {
                 let has_table = matches!(self.body, CardBody::Whole);
-                sheet.add(scene::draw(card, cast, width, !has_table));
+                sheet.add(cluster::draw(card, cast, width, !has_table));
                 if has_table {
                     sheet.add(grid.draw(width));
                 }

@@ -28,7 +28,7 @@ const TAIL: usize = 3;
 /// What the rows have, or have just lost, at each index. The last index of a snapshot may have no entries.
 pub(super) struct Log<'c> {
     entries: BTreeMap<u64, Vec<&'c CardEntry>>,
-    /// The indices that tell what has happened, the most important first.
+    /// The indices that show what has happened, the most important first.
     essential: Vec<u64>,
 }
 

@@ -2,7 +2,7 @@
 
 use super::canvas::USUAL_SIZE;
 use super::cast::Cast;
-use super::scene;
+use super::cluster;
 use super::snapshot::{Message, Snapshot};
 use super::svg::{Drawing, PX_PER_EM, Style, round};
 use crate::lab::card::{CardMessage, TableCard};
@@ -26,7 +26,7 @@ impl Snapshot {
         };
         card.find_sides();
         let width = if style == Style::Inline { 400.0 } else { 480.0 };
-        let (canvas, height) = scene::draw(&card, &Cast::of(std::slice::from_ref(&card)), width, true);
+        let (canvas, height) = cluster::draw(&card, &Cast::of(std::slice::from_ref(&card)), width, true);
         // A drawing is measured in em, and a card in pixels.
         let look = format!("fill=\"currentColor\" stroke=\"none\" stroke-width=\"1\" font-size=\"{USUAL_SIZE}\"");
         let body = format!("<g transform=\"scale({:.4})\" {look}>{}</g>", 1.0 / PX_PER_EM, canvas.0);

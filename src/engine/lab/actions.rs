@@ -1,6 +1,6 @@
 //! Phrases for the input of a step: the event that a node received, or the action applied to the cluster.
 
-use super::words::{beginning, envelope_words};
+use super::words::{beginning, envelope_text};
 use crate::model::Presentation;
 use crate::network::{Cause, Envelope, NodeFilter, Payload, Trap, write_percent};
 use crate::node::{Event, NodeId, ParamInfo, ParamSet, Roster, write_duration_ms};
@@ -56,13 +56,12 @@ pub(crate) fn describe_step<P: Presentation>(step: &Step<P>, world: &World<P>) -
 /// Describes an action without its step, and so without the message that it is about. `roster` must have its nodes.
 pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World<P>, roster: &Roster) -> Description {
     let by = |node: &NodeId, phrase| (Some(*node), phrase);
-    let title =
-        |cards: Vec<ParamInfo>, id: &str| cards.iter().find(|card| card.id == id).map_or("?", |card| card.title);
+    let title = |infos: Vec<ParamInfo>, id: &str| infos.iter().find(|it| it.id == id).map_or("?", |it| it.title);
     let info = action.fault_kind().map(FaultKind::info);
     let label = info.map_or("", |info| info.label);
     let from_table = |args: &[&dyn ToArg]| match info {
         Some(info) => say(info.sentence, args).plainly(info.plainly).label(label),
-        // A `Befall` action does not say which fault was drawn. Only its step has the concrete action.
+        // A `InjectNext` action does not say which fault was drawn. Only its step has the concrete action.
         None => say("a random fault or a repeated request ^be due", &[]).label("scheduled action"),
     };
     let loses = |count: u32, noun| say("@ ~crash and ~lose $0 to disk", &[&count_of(count.into(), noun)]).label(label);
@@ -178,22 +177,22 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             (None, say("the client ^skip “$0”. $1", &[&&**text, &why.trim_end_matches('.')]).label("request skipped"))
         }
         Action::Switch { rule, on } => {
-            let title = P::info(world.rules()).rules.get(*rule).map_or("?", |card| card.title);
+            let title = P::info(world.rules()).rules.get(*rule).map_or("?", |it| it.title);
             (None, say("the rule “$0” ^be turned $1", &[&title, &if *on { "on" } else { "off" }]).label("rule $1"))
         }
         Action::Param { id, value } => {
-            let title = title(P::param_cards(world.params()), id);
+            let title = title(P::param_infos(world.params()), id);
             (None, say("“$0” ^be set to $1", &[&title, value]).label("parameter set"))
         }
         Action::ParamAt { node, setting: None } => {
             by(node, say("@ ~return to the common parameters", &[]).label("parameters reset"))
         }
         Action::ParamAt { node, setting: Some((id, value)) } => {
-            let title = title(P::param_cards(world.params()), id);
+            let title = title(P::param_infos(world.params()), id);
             by(node, say("“$0” ^be set to $1 at @", &[&title, value]).label("parameter set"))
         }
         Action::Network { id, value } => {
-            let title = title(world.network().options.cards(), id);
+            let title = title(world.network().options.infos(), id);
             (None, say("“$0” ^be set to $1", &[&title, value]).label("network changed"))
         }
         Action::Settings { settings } => {
@@ -232,7 +231,7 @@ fn describe_settings<P: Presentation>(settings: &[Action<P>], world: &World<P>, 
 /// Describes the loss of a message.
 pub(crate) fn describe_loss<P: Presentation>(envelope: &Envelope<P::Message>, cause: Cause) -> Phrase {
     let template =
-        if cause == Cause::Chance { "$0 from $1 to $2 ^be lost at random" } else { "$0 from $1 to $2 ^be lost: $3" };
+        if cause == Cause::Random { "$0 from $1 to $2 ^be lost at random" } else { "$0 from $1 to $2 ^be lost: $3" };
     say(template, &[&envelope_kind::<P>(envelope), &envelope.from, &envelope.to, &cause.to_string()])
 }
 
@@ -249,7 +248,7 @@ fn arrival<P: Presentation>(envelope: &Envelope<P::Message>, event: &Event<P>, r
         }
         Event::Disconnected { .. } => say("@ ~learn that $0 ^have closed their connection", &[from]),
         _ => {
-            let content = beginning(&envelope_words::<P>(envelope, roster), CONTENT_CHARS_MAX);
+            let content = beginning(&envelope_text::<P>(envelope, roster), CONTENT_CHARS_MAX);
             let template =
                 if content.is_empty() { "@ ~receive $1 from $0" } else { "@ ~receive $1 from $0. content: $2" };
             say(template, &[from, &envelope_kind::<P>(envelope), &content])

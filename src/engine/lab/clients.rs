@@ -151,7 +151,9 @@ impl<P: Presentation> Clients<P> {
             }
             // With no call outstanding, skip ahead to the next request.
             let is_request = |at: &usize| {
-                timeline.entry(*at).is_some_and(|entry| matches!(entry.action, Action::Request { .. } | Action::Befall))
+                timeline
+                    .entry(*at)
+                    .is_some_and(|entry| matches!(entry.action, Action::Request { .. } | Action::InjectNext))
             };
             let is_shown = timeline.position().branch == self.cursor.position().branch;
             let may_skip = is_shown && self.waiting.is_empty();
@@ -179,7 +181,7 @@ impl<P: Presentation> Clients<P> {
                 words,
                 asked_frame: frame,
                 asked_ms: time_ms,
-                standing: if step.node.is_none() { "unheard" } else { "open" },
+                status: if step.node.is_none() { "unheard" } else { "open" },
                 ..ClientCall::default()
             });
         }
@@ -190,7 +192,7 @@ impl<P: Presentation> Clients<P> {
             self.end_count += 1;
             self.ends[at] = self.end_count;
             let call = &mut self.calls[at];
-            call.standing = match answer.kind() {
+            call.status = match answer.kind() {
                 AnswerKind::Done => "done",
                 AnswerKind::Failed => "refused",
                 AnswerKind::Unknown => "unknown",
@@ -219,7 +221,7 @@ impl<P: Presentation> Clients<P> {
     fn swap_answers(&mut self, (one, other): (usize, usize)) {
         self.ends.swap(one, other);
         if let Ok([one, other]) = self.calls.get_disjoint_mut([one, other]) {
-            mem::swap(&mut one.standing, &mut other.standing);
+            mem::swap(&mut one.status, &mut other.status);
             mem::swap(&mut one.answer, &mut other.answer);
             mem::swap(&mut one.answered_frame, &mut other.answered_frame);
             mem::swap(&mut one.answered_ms, &mut other.answered_ms);
@@ -277,12 +279,12 @@ impl<P: Presentation> Clients<P> {
     }
 
     fn is_failed_comparison(&self, at: usize) -> bool {
-        self.calls[at].standing == "refused" && P::is_failed_comparison(&self.asked[at].1, &self.calls[at].answer)
+        self.calls[at].status == "refused" && P::is_failed_comparison(&self.asked[at].1, &self.calls[at].answer)
     }
 
     /// The frame of a call's answer, if the order has to explain that answer.
     fn result_frame(&self, at: usize) -> Option<usize> {
-        let has_result = self.calls[at].standing == "done" || self.is_failed_comparison(at);
+        let has_result = self.calls[at].status == "done" || self.is_failed_comparison(at);
         self.calls[at].answered_frame.filter(|frame| has_result && *frame < self.unlisted_frame)
     }
 
@@ -328,7 +330,7 @@ impl<P: Presentation> Clients<P> {
     /// keys a request outside the model may have changed.
     fn is_accepted_by_plugin(&self) -> bool {
         let property = self.declared.iter().flatten().next().map(|operation| operation.property());
-        let status = property.and_then(|index| self.cursor.standings().get(index));
+        let status = property.and_then(|index| self.cursor.statuses().get(index));
         status.is_some_and(|status| !matches!(status.finding, Finding::Broken { .. }))
     }
 
@@ -338,8 +340,7 @@ impl<P: Presentation> Clients<P> {
         let mut operations: Vec<Operation> = Vec::new();
         for (at, ((_, request), call)) in self.asked.iter().zip(&self.calls).enumerate() {
             let has_ended = self.ends[at] <= last_end;
-            let is_void =
-                has_ended && ["refused", "unheard"].contains(&call.standing) && !self.is_failed_comparison(at);
+            let is_void = has_ended && ["refused", "unheard"].contains(&call.status) && !self.is_failed_comparison(at);
             if is_void || self.key_of(at).as_deref() != Some(key) {
                 continue;
             }
@@ -370,7 +371,7 @@ impl<P: Presentation> Clients<P> {
             let (call, (_, request)) = (&self.calls[operation.call], &self.asked[operation.call]);
             let is_read = P::is_read(request)
                 || self.declared[operation.call].as_ref().is_some_and(|it| it.is_read())
-                || operation.result_frame.is_some() && call.standing == "refused";
+                || operation.result_frame.is_some() && call.status == "refused";
             let request = self.asked.iter().position(|(_, other)| other == request).unwrap_or(operation.call);
             // Within a frame, the request comes before the answers.
             history::Operation::<Store<'_>> {
@@ -410,7 +411,7 @@ mod tests {
         let one = |call: &ClientCall| {
             let place = call.place.map_or_else(|| "-".to_owned(), |place| place.to_string());
             let fits = if call.fits { "" } else { "!" };
-            format!("{place}{fits} {} at {}: {} {}", call.words, call.node, call.standing, call.answer)
+            format!("{place}{fits} {} at {}: {} {}", call.words, call.node, call.status, call.answer)
         };
         calls.iter().map(one).collect::<Vec<_>>().join("\n")
     }
@@ -467,7 +468,7 @@ mod tests {
             // The writes are answered first, yet no read observes any of them.
             for (index, call) in clients.calls.iter_mut().enumerate() {
                 let answer = if index < 30 { format!("x={index}") } else { "nothing".to_owned() };
-                (call.standing, call.answer, call.answered_frame) = ("done", answer, Some(100_000 + index));
+                (call.status, call.answer, call.answered_frame) = ("done", answer, Some(100_000 + index));
             }
             clients.order();
             let places: Vec<usize> = clients.calls.iter().filter_map(|call| call.place).collect();

@@ -55,14 +55,14 @@ impl Drawings {
         let columns = typed_columns(info);
         let now = self.table(timeline, &columns, position.frame);
         let was = self.table(timeline, &columns, since.min(position.frame));
-        let is_shortened = info.loaded.is_some() && !timeline.standings().iter().any(|standing| standing.is_broken);
+        let is_shortened = info.loaded.is_some() && !timeline.statuses().iter().any(|status| status.is_broken);
         let entries_max = if is_shortened { PLUGIN_ENTRIES_MAX } else { usize::MAX };
         let (mut rows, mut crashed) = (Vec::new(), 0);
         for ((node, machine), cells) in world.machines().zip(now.iter()) {
             let mut row = RowDrawings::new(node.0);
-            let timeouts = machine.timers().filter(|(timer, alarm)| !alarm.rests() && Erased::is_timeout(timer));
-            let first =
-                timeouts.min_by_key(|(_, alarm)| alarm.held_ms.unwrap_or(alarm.due_ms.saturating_sub(world.now_ms())));
+            let timeouts = machine.timers().filter(|(timer, setting)| !setting.rests() && Erased::is_timeout(timer));
+            let first = timeouts
+                .min_by_key(|(_, setting)| setting.held_ms.unwrap_or(setting.due_ms.saturating_sub(world.now_ms())));
             row.timeout = first.map(|(timer, _)| Erased::timer_word(&timer, world.roster()));
             let mut before_crash = None;
             if machine.status() == Status::Crashed && crashed < CRASHED_MAX {

@@ -8,8 +8,8 @@ use crate::node::{Finding, NodeId, ParamInfo, ParamSet, start};
 use crate::scenario::{EachNode, showing, showing_as};
 use crate::timeline::PropertyStatus;
 use crate::view::{
-    Cell, Change, ColumnInfo, Content, CutLink, Grid, GridNode, GridPair, MomentCell, Pair, Param, PropertyStanding,
-    Row, Timer,
+    Cell, Change, ColumnInfo, Content, CutLink, Grid, GridNode, GridPair, MomentCell, Pair, Param, PropertyResult, Row,
+    Timer,
 };
 use crate::world::{Machine, Status, World};
 
@@ -59,7 +59,7 @@ pub fn rows<P: Presentation>(
     world: &World<P>,
     now: &Contents,
     was: &Contents,
-    standings: &[PropertyStatus<P>],
+    statuses: &[PropertyStatus<P>],
     acted: Option<NodeId>,
 ) -> Vec<Row> {
     let columns = &P::info(world.rules()).columns;
@@ -76,7 +76,7 @@ pub fn rows<P: Presentation>(
                 let cell = compared(content, before.filter(|before| !(is_durable && is_intact(before))));
                 Cell {
                     is_changed: cell.is_changed || (is_new && !content.text.is_empty()),
-                    is_failed: is_proof(standings, *node, columns.get(column).map(|column| column.id)),
+                    is_failed: is_proof(statuses, *node, columns.get(column).map(|column| column.id)),
                     ..cell
                 }
             });
@@ -127,8 +127,8 @@ pub fn compared(now: &Content, before: Option<&Content>) -> Cell {
 }
 
 /// Whether a cell is evidence of a property violation.
-fn is_proof<P: Presentation>(standings: &[PropertyStatus<P>], node: NodeId, id: Option<&str>) -> bool {
-    standings.iter().filter(|standing| standing.is_broken).any(|standing| match &standing.finding {
+fn is_proof<P: Presentation>(statuses: &[PropertyStatus<P>], node: NodeId, id: Option<&str>) -> bool {
+    statuses.iter().filter(|status| status.is_broken).any(|status| match &status.finding {
         Finding::Broken { cells, .. } => cells.iter().any(|(proof, column)| *proof == node && Some(*column) == id),
         Finding::Holds | Finding::Unchecked { .. } => false,
     })
@@ -139,15 +139,15 @@ fn timers<P: Presentation>(world: &World<P>, node: NodeId) -> Vec<Timer> {
     let roster = world.roster();
     let mut timers: Vec<(u64, Timer)> = machine
         .timers()
-        .filter(|(_, alarm)| !alarm.rests())
-        .map(|(timer, alarm)| {
-            let left_ms = alarm.held_ms.unwrap_or_else(|| alarm.due_ms.saturating_sub(world.now_ms()));
+        .filter(|(_, setting)| !setting.rests())
+        .map(|(timer, setting)| {
+            let left_ms = setting.held_ms.unwrap_or_else(|| setting.due_ms.saturating_sub(world.now_ms()));
             let shown = Timer {
                 word: P::timer_word(&timer, roster),
                 title: P::timer_title(&timer, roster),
                 left_ms: left_ms as f64,
-                total_ms: alarm.total_ms as f64,
-                is_held: alarm.held_ms.is_some(),
+                total_ms: setting.total_ms as f64,
+                is_held: setting.held_ms.is_some(),
             };
             (left_ms, shown)
         })
@@ -185,9 +185,9 @@ pub(super) fn changes_in(info: &ProtocolInfo, rows: &[Row]) -> Vec<MomentCell> {
 }
 
 /// The status of each property.
-pub fn properties<P: Presentation>(world: &World<P>, standings: &[PropertyStatus<P>]) -> Vec<PropertyStanding> {
-    let stand = |(property, standing): (PropertyInfo, &PropertyStatus<P>)| {
-        let words = match standing.reported() {
+pub fn properties<P: Presentation>(world: &World<P>, statuses: &[PropertyStatus<P>]) -> Vec<PropertyResult> {
+    let result = |(property, status): (PropertyInfo, &PropertyStatus<P>)| {
+        let words = match status.reported() {
             Finding::Holds => String::new(),
             Finding::Unchecked { why } => P::narrate(why, None, world.roster()).sentence(NodeId(0), world.roster()),
             Finding::Broken { why, cells } => {
@@ -195,19 +195,19 @@ pub fn properties<P: Presentation>(world: &World<P>, standings: &[PropertyStatus
                 P::narrate(why, None, world.roster()).sentence(subject, world.roster())
             }
         };
-        PropertyStanding {
+        PropertyResult {
             id: property.id,
-            standing: match standing.reported() {
-                _ if standing.is_broken => "broken",
+            status: match status.reported() {
+                _ if status.is_broken => "broken",
                 Finding::Holds => "holds",
                 Finding::Unchecked { .. } => "unchecked",
                 Finding::Broken { .. } => "open",
             },
             words,
-            frame: usize::try_from(standing.since_frame).ok(),
+            frame: usize::try_from(status.since_frame).ok(),
         }
     };
-    P::properties(world.rules()).zip(standings).map(stand).collect()
+    P::properties(world.rules()).zip(statuses).map(result).collect()
 }
 
 /// Which rules are on.
@@ -216,20 +216,20 @@ pub fn rules<P: Presentation>(world: &World<P>) -> Vec<bool> {
 }
 
 /// The parameters, in the form that the page displays.
-pub fn params(book: &impl ParamSet) -> Vec<Param> {
-    param_values(book.cards())
+pub fn params(set: &impl ParamSet) -> Vec<Param> {
+    param_values(set.infos())
 }
 
-pub(super) fn param_values(cards: Vec<ParamInfo>) -> Vec<Param> {
-    let shown = |card: ParamInfo| Param {
-        id: card.id,
-        title: card.title,
-        help: card.help,
-        unit: card.unit,
-        value: card.value,
-        choices: card.choices.to_vec(),
+pub(super) fn param_values(infos: Vec<ParamInfo>) -> Vec<Param> {
+    let shown = |info: ParamInfo| Param {
+        id: info.id,
+        title: info.title,
+        help: info.help,
+        unit: info.unit,
+        value: info.value,
+        choices: info.choices.to_vec(),
     };
-    cards.into_iter().map(shown).collect()
+    infos.into_iter().map(shown).collect()
 }
 
 /// The links that are cut.

@@ -7,7 +7,7 @@
 
 use super::frame::{Contents, contents};
 use super::session::{Limits, Progress, Session};
-use super::words::{envelope_words, explain};
+use super::words::{envelope_text, explain};
 use super::{Diagnostic, VERSION};
 use crate::erased::Erased;
 use crate::model::Presentation;
@@ -153,7 +153,7 @@ fn messages<P: Presentation>(world: &World<P>) -> Vec<String> {
             // Not “from” and “to”: Python clients turn these keys into attributes, and `from` is a keyword.
             ("sender", text(roster.name(envelope.from))),
             ("receiver", text(roster.name(envelope.to))),
-            ("words", text(&envelope_words::<P>(envelope, roster))),
+            ("words", text(&envelope_text::<P>(envelope, roster))),
         ])
     };
     world.network().envelopes().map(message).collect()

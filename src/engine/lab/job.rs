@@ -17,7 +17,7 @@ use crate::world::World;
 #[expect(missing_docs, reason = "the docs of each variant describe its fields")]
 pub enum Job {
     /// Replays the run as a new branch, without the scripted or manual action at `frame`.
-    Strike { frame: usize },
+    ReplayWithout { frame: usize },
     /// Finds the first frame in which two branches differ.
     Compare { one: usize, other: usize },
     /// Computes a fingerprint of all frames of the current branch.
@@ -63,7 +63,9 @@ impl<P: Presentation> Session<P> {
         self.task = None;
         let timeline = &self.timeline;
         self.task = Some(match job {
-            Job::Strike { frame } => Task::Strike(Box::new(timeline.replay_without(frame).map_err(plain)?)),
+            Job::ReplayWithout { frame } => {
+                Task::ReplayWithout(Box::new(timeline.replay_without(frame).map_err(plain)?))
+            }
             Job::Compare { one, other } => {
                 Task::Compare(Box::new(timeline.comparison(one, other).map_err(plain)?), [one, other])
             }
@@ -81,13 +83,13 @@ impl<P: Presentation> Session<P> {
     pub fn work(&mut self, frames_max: usize) -> Result<Poll<Found>, Diagnostic> {
         let Some(mut task) = self.task.take() else { return Err(Diagnostic::plain("No job is in progress.")) };
         let found = match &mut task {
-            Task::Strike(strike) => {
+            Task::ReplayWithout(replay) => {
                 let scenario = &self.scenario;
                 let read = |world: &World<P>, line: &str| {
                     let action = scenario.read_line(world, line);
                     action.map(|action| vec![action]).map_err(|diagnostic| diagnostic.to_string())
                 };
-                strike.advance(&read, frames_max).map(|()| None)
+                replay.advance(&read, frames_max).map(|()| None)
             }
             Task::Judge if self.catch_up(frames_max) => Poll::Ready(Some(Found::Branch)),
             Task::Judge => Poll::Pending,
@@ -103,8 +105,8 @@ impl<P: Presentation> Session<P> {
         };
         match (found, task) {
             (Poll::Ready(Some(found)), _) => return Ok(Poll::Ready(found)),
-            (Poll::Ready(None), Task::Strike(strike)) => {
-                self.timeline.adopt(*strike).map_err(plain)?;
+            (Poll::Ready(None), Task::ReplayWithout(replay)) => {
+                self.timeline.adopt(*replay).map_err(plain)?;
                 self.follow_branches();
                 self.task = Some(Task::Judge);
             }

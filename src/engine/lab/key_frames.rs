@@ -99,7 +99,7 @@ pub(crate) fn failed_assertions(
     timeline: &Timeline<Erased>,
 ) -> Vec<FailedAssertion> {
     let outcome = judge.outcome();
-    if outcome.standing != "broken" || timeline.position().branch != 0 {
+    if outcome.status != "broken" || timeline.position().branch != 0 {
         return Vec::new();
     }
     let keys = timeline.branch().keys();
@@ -111,7 +111,7 @@ pub(crate) fn failed_assertions(
     let scripted_until = keys.iter().find(is_manual).map_or(usize::MAX, |key| key.frame).min(changed_from);
     let mut failed = Vec::new();
     for (place, (expectation, result)) in scenario.expectations.iter().zip(&outcome.expectations).enumerate() {
-        let Some(frame) = result.frame.filter(|frame| result.standing == "broken" && *frame < scripted_until) else {
+        let Some(frame) = result.frame.filter(|frame| result.status == "broken" && *frame < scripted_until) else {
             continue;
         };
         let mut assertion = FailedAssertion {
@@ -264,7 +264,7 @@ impl<'a> KeyFrames<'a> {
         let note = timeline.branch().key_note(key.frame).zip(key.node);
         let is_outside = matches!(key.kind, KeyKind::Fault | KeyKind::Repair | KeyKind::Action);
         // The timeline does not record which fault was drawn.
-        let is_drawn = timeline.entry(key.frame).is_some_and(|entry| entry.action == Action::Befall);
+        let is_drawn = timeline.entry(key.frame).is_some_and(|entry| entry.action == Action::InjectNext);
         let phrase = note.map(|(note, node)| (caption::phrase_of(note, node, None, roster), node));
         let is_major = note.is_some_and(|(note, _)| Erased::importance(note) >= Some(Importance::Key));
         let label = match (key.kind, phrase) {
@@ -294,18 +294,18 @@ impl<'a> KeyFrames<'a> {
 
     /// The properties at the timeline's frame. One that an assertion has found violated counts as broken from then on
     /// for as long as it stays violated, even if the protocol itself would still give it time.
-    pub fn standings(self) -> Vec<PropertyStatus<Erased>> {
-        let mut standings = self.timeline.standings().to_vec();
+    pub fn statuses(self) -> Vec<PropertyStatus<Erased>> {
+        let mut statuses = self.timeline.statuses().to_vec();
         for assertion in self.failed.iter().take_while(|assertion| assertion.frame <= self.timeline.position().frame) {
-            if let Some(standing) = assertion.property().and_then(|index| standings.get_mut(index))
+            if let Some(status) = assertion.property().and_then(|index| statuses.get_mut(index))
                 && !assertion.is_recorded
-                && matches!(standing.finding, Finding::Broken { .. })
-                && standing.since_frame <= assertion.frame as u64
+                && matches!(status.finding, Finding::Broken { .. })
+                && status.since_frame <= assertion.frame as u64
             {
-                (standing.is_broken, standing.since_frame) = (true, assertion.frame as u64);
+                (status.is_broken, status.since_frame) = (true, assertion.frame as u64);
             }
         }
-        standings
+        statuses
     }
 
     /// Marks the cells that make an assertion fail at the timeline's frame.

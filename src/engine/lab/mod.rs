@@ -240,8 +240,8 @@ pub trait Lab {
     /// The last frame of this unit at or before `time_ms`.
     fn frame_at(&self, time_ms: u64, unit: Unit) -> usize;
 
-    /// The frame of the current branch to show first: see [`scenario::opening`]. It may not be recorded yet.
-    fn opening(&self) -> usize;
+    /// The frame of the current branch to show first: see [`scenario::initial_frame`]. It may not be recorded yet.
+    fn initial_frame(&self) -> usize;
 
     /// Applies the pending actions, then continues the run from the last frame of the branch.
     ///
@@ -350,7 +350,7 @@ pub trait Lab {
 
     /// As [`messages`](Self::messages), each with its style.
     fn styled_messages(&mut self, count: usize) -> Vec<(EnvelopeInfo, MessageStyle)> {
-        self.messages(count).into_iter().map(|card| (card, MessageStyle::default())).collect()
+        self.messages(count).into_iter().map(|message| (message, MessageStyle::default())).collect()
     }
 
     /// The protocol's diagrams of the current frame.
@@ -496,7 +496,7 @@ pub fn open_script(
 
 /// The default script: that of the first registered protocol.
 fn welcome(registry: &Registry) -> String {
-    registry.cards().first().map(ProtocolSummary::script).unwrap_or_default()
+    registry.summaries().first().map(ProtocolSummary::script).unwrap_or_default()
 }
 
 fn bad_seed(seed: &str) -> Diagnostic {

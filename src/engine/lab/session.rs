@@ -470,7 +470,7 @@ impl<P: Presentation> Session<P> {
     /// Asks a worker to take an action's step before the page does. Returns `false` if there is nobody to ask.
     fn ask(&mut self, at_ms: u64, action: &Action<P>) -> bool {
         let (world, Some(remote)) = (self.timeline.world(), &mut self.remote) else { return false };
-        let drawn = if *action == Action::Befall { world.preview_fault(at_ms) } else { None };
+        let drawn = if *action == Action::InjectNext { world.preview_fault(at_ms) } else { None };
         let action = drawn.as_ref().unwrap_or(action);
         let (ctx, state, call) = match (world.preview(at_ms, action), world.preview_start(action)) {
             (Some((node, event)), _) => {

@@ -17,9 +17,9 @@ use crate::scenario::provenance::{CountedSteps, Finding, TitleClause};
 use crate::scenario::syntax::{ParsedScript, ScriptAction, ScriptLine};
 use crate::system_model::FaultSet;
 use crate::view::{
-    ActiveFault, BranchInfo, Card, Cell, Change, Choice, ClientCall, ColumnInfo, Content, CutLink, EnvelopeInfo,
-    Expected, Frame, Grid, GridNode, GridPair, ItemInfo, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark,
-    MomentCell, Outcome, Param, Preset, PropertyStanding, Reason, RequestForm, Row, Rule, Setup, SheetInfo, StoryLine,
+    ActiveFault, BranchInfo, Cell, Change, Choice, ClientCall, ColumnInfo, Content, CutLink, EnvelopeInfo, Expected,
+    Frame, Grid, GridNode, GridPair, ItemInfo, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell,
+    Outcome, Param, Preset, PropertyResult, ProtocolLabel, Reason, RequestForm, Row, Rule, Setup, SheetInfo, StoryLine,
     Timer, VerdictInfo,
 };
 use crate::view::{
@@ -45,7 +45,7 @@ fn written() -> String {
     let head = format!("// Written from the Rust types by a test of src/engine/lab/shapes.rs:\n//   {UPDATE}\n");
     let shapes = declarations![
         Setup,
-        Card,
+        ProtocolLabel,
         ItemInfo,
         ColumnInfo,
         Appearance,
@@ -79,7 +79,7 @@ fn written() -> String {
         Cell,
         Content,
         Timer,
-        PropertyStanding,
+        PropertyResult,
         CutLink,
         Mark,
         MarkLabel,

@@ -18,13 +18,13 @@ use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::model::{Model, Presentation};
 use crate::node::{RuleInfo, RulePreset};
-use crate::scenario::{Diagnostic, EachNode, Fix, Scenario, opening, real_time, write_action, write_script};
+use crate::scenario::{Diagnostic, EachNode, Fix, Scenario, initial_frame, real_time, write_action, write_script};
 use crate::schedule::upcoming;
 use crate::timeline::{Position, Timeline};
 use crate::view::{Appearance, Diagram, MessageStyle, RowDrawings};
 use crate::view::{
-    BranchInfo, Card, Choice, EnvelopeInfo, Frame, Grid, ItemInfo, KeyMoment, LabStatus, Listing, Mark, Outcome,
-    Preset, Reason, Rule, Setup, StoryLine, VerdictInfo,
+    BranchInfo, Choice, EnvelopeInfo, Frame, Grid, ItemInfo, KeyMoment, LabStatus, Listing, Mark, Outcome, Preset,
+    ProtocolLabel, Reason, Rule, Setup, StoryLine, VerdictInfo,
 };
 use crate::world::Action;
 
@@ -78,12 +78,12 @@ struct SimulatedLab {
 
 /// The indices of the rules that are on when a script selects only this preset.
 fn rules_of(info: &ProtocolInfo, preset: &RulePreset) -> Vec<usize> {
-    let is_on = |position: usize, card: &RuleInfo| match position < info.own_len {
-        true => preset.rules.contains(&card.id),
-        false => card.default,
+    let is_on = |position: usize, item: &RuleInfo| match position < info.own_len {
+        true => preset.rules.contains(&item.id),
+        false => item.default,
     };
-    let cards = info.rules.iter().enumerate();
-    cards.filter(|(position, card)| is_on(*position, card)).map(|(position, _)| position).collect()
+    let rules = info.rules.iter().enumerate();
+    rules.filter(|(position, item)| is_on(*position, item)).map(|(position, _)| position).collect()
 }
 
 impl Lab for SimulatedLab {
@@ -92,7 +92,7 @@ impl Lab for SimulatedLab {
         Setup {
             version: VERSION,
             title: scenario.title.clone(),
-            protocol: Card { key: scenario.module.protocol, title: info.title, summary: info.summary },
+            protocol: ProtocolLabel { key: scenario.module.protocol, title: info.title, summary: info.summary },
             transport: scenario.module.transport.word(),
             module: scenario.module.key,
             seed: self.seed.to_string(),
@@ -107,12 +107,12 @@ impl Lab for SimulatedLab {
                 .rules
                 .iter()
                 .enumerate()
-                .map(|(index, card)| Rule {
-                    id: card.id,
-                    title: card.title,
-                    source: card.source,
-                    breaks_without: card.breaks_without,
-                    default: card.default,
+                .map(|(index, item)| Rule {
+                    id: item.id,
+                    title: item.title,
+                    source: item.source,
+                    breaks_without: item.breaks_without,
+                    default: item.default,
                     group: (info.group_of)(index),
                 })
                 .collect(),
@@ -173,21 +173,21 @@ impl Lab for SimulatedLab {
         let world = timeline.world();
         let failed = self.failed_assertions();
         let keys = self.key_frames(&failed);
-        let standings = &keys.standings();
+        let statuses = &keys.statuses();
         let (sentence, mut reasons) = match timeline.step() {
             Some(step) => explain(step, world),
             None => ("Nothing has happened yet.".to_owned(), Vec::new()),
         };
-        let properties = frame::properties(world, standings);
-        for (property, standing) in self.info.properties.iter().zip(&properties) {
-            if standing.standing == "broken" {
-                let text = format!("✗ {}: {}", property.title, standing.words);
-                reasons.insert(0, Reason { text, frame: standing.frame });
+        let properties = frame::properties(world, statuses);
+        for (property, result) in self.info.properties.iter().zip(&properties) {
+            if result.status == "broken" {
+                let text = format!("✗ {}: {}", property.title, result.words);
+                reasons.insert(0, Reason { text, frame: result.frame });
             }
         }
         let entry = timeline.entry(position.frame);
         let mark = keys.mark_at(position.frame);
-        let mut rows = frame::rows::<Erased>(world, &now, &was, standings, timeline.step().and_then(|step| step.node));
+        let mut rows = frame::rows::<Erased>(world, &now, &was, statuses, timeline.step().and_then(|step| step.node));
         keys.mark_offending_cells(&mut rows);
         frame::add_computed(&mut rows, &self.computed, &now, &was);
         let changed_in_row = |row: &crate::view::Row| {
@@ -209,10 +209,10 @@ impl Lab for SimulatedLab {
             rows,
             properties,
             rules: frame::rules(world),
-            params: frame::param_values(Erased::param_cards(world.params())),
+            params: frame::param_values(Erased::param_infos(world.params())),
             network: frame::params(&world.network().options),
             cuts: frame::cuts(world),
-            standing: active_faults(&self.session.scenario, world),
+            active_faults: active_faults(&self.session.scenario, world),
             in_flight: world.network().envelopes_len(),
         }
     }
@@ -231,8 +231,8 @@ impl Lab for SimulatedLab {
     }
 
     fn grid(&mut self, relation: &str, frame: Option<usize>, since: Option<usize>) -> Result<Grid, Diagnostic> {
-        let found = self.info.relations.iter().enumerate().find(|(_, card)| card.id == relation);
-        let Some((index, card)) = found else {
+        let found = self.info.relations.iter().enumerate().find(|(_, item)| item.id == relation);
+        let Some((index, item)) = found else {
             return Err(Diagnostic::plain(format!("{} has no relation “{relation}”.", self.info.title)));
         };
         let shown = self.session.timeline.position();
@@ -242,7 +242,7 @@ impl Lab for SimulatedLab {
         let was = frame::pairs(timeline.world(), index);
         timeline.seek(frame);
         let now = frame::pairs(timeline.world(), index);
-        let grid = frame::grid(timeline.world(), card.id, frame, now, &was);
+        let grid = frame::grid(timeline.world(), item.id, frame, now, &was);
         timeline.seek(shown.frame);
         Ok(grid)
     }
@@ -254,7 +254,7 @@ impl Lab for SimulatedLab {
         frame: Option<usize>,
         since: Option<usize>,
     ) -> Result<Listing, Diagnostic> {
-        let Some(index) = self.info.sheets.iter().position(|card| card.id == sheet) else {
+        let Some(index) = self.info.sheets.iter().position(|item| item.id == sheet) else {
             return Err(Diagnostic::plain(format!("{} has no sheet “{sheet}”.", self.info.title)));
         };
         let shown = self.session.timeline.position();
@@ -288,7 +288,7 @@ impl Lab for SimulatedLab {
             let now = self.contents(Position { frame, ..shown });
             let timeline = &self.session.timeline;
             let world = timeline.world();
-            let rows = frame::rows::<Erased>(world, &now, &was, &self.key_frames(&failed).standings(), None);
+            let rows = frame::rows::<Erased>(world, &now, &was, &self.key_frames(&failed).statuses(), None);
             moments.push(KeyMoment {
                 frame,
                 time_ms: world.now_ms() as f64,
@@ -328,7 +328,7 @@ impl Lab for SimulatedLab {
     }
 
     fn messages(&mut self, count: usize) -> Vec<EnvelopeInfo> {
-        self.styled_messages(count).into_iter().map(|(card, _)| card).collect()
+        self.styled_messages(count).into_iter().map(|(message, _)| message).collect()
     }
 
     fn styled_messages(&mut self, count: usize) -> Vec<(EnvelopeInfo, MessageStyle)> {
@@ -382,7 +382,7 @@ impl Lab for SimulatedLab {
         };
         // Random faults are drawn from the RNG, so they cannot be offered as a choice.
         upcoming(world)
-            .filter(|event| event.action != Action::Befall)
+            .filter(|event| event.action != Action::InjectNext)
             .take(count.min(ROWS_MAX))
             .enumerate()
             .map(choice)
@@ -510,8 +510,8 @@ impl Lab for SimulatedLab {
         timeline.frame_at(time_ms)
     }
 
-    fn opening(&self) -> usize {
-        opening(&self.session.scenario, self.session.timeline.clone())
+    fn initial_frame(&self) -> usize {
+        initial_frame(&self.session.scenario, self.session.timeline.clone())
     }
 
     fn enqueue(&mut self, line: &str, at_ms: Option<u64>) -> Result<(), Diagnostic> {
@@ -659,7 +659,7 @@ impl SimulatedLab {
             return line.words.to_string();
         }
         let mut action = entry.action;
-        if action == Action::Befall {
+        if action == Action::InjectNext {
             // Only the step records which fault was drawn.
             timeline.seek(frame);
             action = timeline.step().map_or(action, |step| step.action.clone());

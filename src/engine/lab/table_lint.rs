@@ -1,7 +1,7 @@
 //! Checks of a script's tables for the editor and the command line. The protocols' wasm modules do not contain them.
 
 use super::when::When;
-use super::written::{told_tables, written_tables};
+use super::written::{story_tables, written_tables};
 use crate::node::Roster;
 use crate::scenario::{Diagnostic, Scenario, nearest_word, read_with};
 
@@ -89,7 +89,7 @@ pub fn spare_lines_of_tables(scenario: &Scenario, script: &str, seed: u64, redun
 fn shown(scenario: &Scenario, seed: u64) -> Option<Vec<Vec<String>>> {
     let mut texts = Vec::new();
     for story in scenario.stories() {
-        texts.extend(told_tables(&story, seed).ok()?.into_iter().map(|found| found.texts));
+        texts.extend(story_tables(&story, seed).ok()?.into_iter().map(|found| found.texts));
     }
     Some(texts)
 }

@@ -8,7 +8,7 @@ use super::query::Search;
 
 /// A job in progress.
 pub enum Task<P: Presentation> {
-    Strike(Box<ReplayWithout<P>>),
+    ReplayWithout(Box<ReplayWithout<P>>),
     /// The replayed branch exists, and its expectations are being evaluated.
     Judge,
     Compare(Box<Comparison<P>>, [usize; 2]),

@@ -193,9 +193,9 @@ fn a_removed_action_stays_removed_after_seeking() {
     let script = "protocol watercraft\nnodes b c d\nseed 7\nat 2s crash b\nrun 9s\n";
     let mut lab = open(script, None, false).expect("the script is valid");
     lab.run(Limits { until_ms: 5_000, events_max: 100_000 }).expect("the run continues");
-    let struck = frames(&mut *lab).into_iter().find(|frame| frame.line == "crash b").expect("b crashes").frame;
-    lab.complete(Job::Strike { frame: struck }).expect("the frame has a scripted action");
-    for frame in [struck - 2, struck - 1, struck] {
+    let crash_frame = frames(&mut *lab).into_iter().find(|frame| frame.line == "crash b").expect("b crashes").frame;
+    lab.complete(Job::ReplayWithout { frame: crash_frame }).expect("the frame has a scripted action");
+    for frame in [crash_frame - 2, crash_frame - 1, crash_frame] {
         lab.seek(frame, None).expect("the branch exists");
     }
     lab.run(Limits { until_ms: 9_000, events_max: 100_000 }).expect("the run continues");
@@ -206,11 +206,11 @@ fn a_removed_action_stays_removed_after_seeking() {
 fn a_sliced_replay_equals_an_unsliced_one_despite_seeks() {
     let script = format!("{SCRIPT}expect by 3s host c is c\nexpect from 8s not host some is b\n");
     let mut at_once = here(&script);
-    let struck = frames(&mut *at_once).into_iter().find(|frame| frame.line == "crash b").expect("b crashes").frame;
-    at_once.complete(Job::Strike { frame: struck }).expect("the frame has a scripted action");
+    let crash_frame = frames(&mut *at_once).into_iter().find(|frame| frame.line == "crash b").expect("b crashes").frame;
+    at_once.complete(Job::ReplayWithout { frame: crash_frame }).expect("the frame has a scripted action");
     let mut in_slices = here(&script);
     let before = in_slices.status();
-    in_slices.begin(Job::Strike { frame: struck }).expect("the frame has a scripted action");
+    in_slices.begin(Job::ReplayWithout { frame: crash_frame }).expect("the frame has a scripted action");
     let mut slices = 0;
     while in_slices.work(10).expect("a job is in progress").is_pending() {
         slices += 1;
@@ -224,7 +224,7 @@ fn a_sliced_replay_equals_an_unsliced_one_despite_seeks() {
     assert_eq!(outcomes(&mut *in_slices), outcomes(&mut *at_once));
     // A cancelled job leaves no trace.
     let mut given_up = here(&script);
-    given_up.begin(Job::Strike { frame: struck }).expect("the frame has a scripted action");
+    given_up.begin(Job::ReplayWithout { frame: crash_frame }).expect("the frame has a scripted action");
     assert!(given_up.work(50).expect("a job is in progress").is_pending());
     given_up.give_up();
     assert!(given_up.work(50).is_err());
@@ -243,7 +243,7 @@ fn a_new_branch_is_evaluated_in_slices_before_it_continues() {
     assert_eq!(turns.take_while(|progress| *progress == Progress::Behind).count(), 2);
     let status = lab.status();
     assert_eq!((status.branches[1].fork, status.outcome), (600, status.branches[0].outcome.clone()));
-    assert_eq!(status.branches[0].outcome.standing, "holds");
+    assert_eq!(status.branches[0].outcome.status, "holds");
 }
 
 #[test]
@@ -274,7 +274,7 @@ fn bad_input_returns_an_error_and_changes_nothing() {
     for line in ["crash nobody", "", "rule nonsense off", "restart c", "drop WC_PING b -> zz", "\u{0}", "run 5s"] {
         assert!(lab.enqueue(line, None).is_err(), "{line:?}");
     }
-    assert!([0, 10, usize::MAX].into_iter().all(|frame| lab.begin(Job::Strike { frame }).is_err()));
+    assert!([0, 10, usize::MAX].into_iter().all(|frame| lab.begin(Job::ReplayWithout { frame }).is_err()));
     assert!(lab.seek(0, Some(7)).is_err() && lab.rename(7, "x").is_err());
     assert!(lab.begin(Job::Compare { one: 0, other: 7 }).is_err() && lab.work(1).is_err());
     assert!(lab.grid("nonsense", None, None).is_err());
@@ -400,7 +400,7 @@ fn faults_of_every_kind_change_nothing_for_remote_nodes() {
     one.run(Limits { until_ms: 20_000, events_max: 100_000 }).expect("it runs");
     let (mut other, mut hosts) = there(FAULTS);
     hosts.run(&mut *other, 20_000);
-    assert!(one.status().outcome.standing != "broken" && one.status().frames > 300);
+    assert!(one.status().outcome.status != "broken" && one.status().frames > 300);
     assert!(frames(&mut *one) == frames(&mut *other), "local and remote frames are equal");
     let line = one.story(1, 10_000);
     assert!(line.iter().any(|line| line.sentence.contains("crashes in the middle of this step")));
@@ -418,7 +418,7 @@ fn every_active_fault_is_listed_with_its_undo_line() {
     let mut lab =
         open("protocol watercraft\nnodes b c d\nseed 7\nrun 60s\n", None, false).expect("the script is valid");
     lab.run(Limits { until_ms: 4_000, events_max: 100_000 }).expect("it runs");
-    assert!(lab.frame(None).standing.is_empty());
+    assert!(lab.frame(None).active_faults.is_empty());
     let lines = [
         "link b -> c latency=300ms loss=20%",
         "drop every WC_PING any -> c",
@@ -433,7 +433,7 @@ fn every_active_fault_is_listed_with_its_undo_line() {
         lab.enqueue(line, None).unwrap_or_else(|diagnostic| panic!("{line}: {diagnostic}"));
         lab.run(Limits { until_ms: 0, events_max: 0 }).expect("it runs");
         let frame = lab.frame(None);
-        let line: Vec<(String, String)> = frame.standing.into_iter().map(|one| (one.words, one.undo)).collect();
+        let line: Vec<(String, String)> = frame.active_faults.into_iter().map(|one| (one.words, one.undo)).collect();
         (line, frame.sentence, frame.mark)
     };
     for line in lines {
@@ -441,11 +441,11 @@ fn every_active_fault_is_listed_with_its_undo_line() {
         assert!(sentence.ends_with('.'), "{line}: {sentence}");
         assert!(mark == "fault" || line.starts_with("param") || line.contains("1ms at"), "{line} is marked {mark}");
     }
-    let (standing, ..) = act("corrupt d");
-    let words: Vec<&str> = standing.iter().map(|(words, _)| words.as_str()).collect();
+    let (faults, ..) = act("corrupt d");
+    let words: Vec<&str> = faults.iter().map(|(words, _)| words.as_str()).collect();
     assert_eq!(words[..lines.len()], lines);
     assert_eq!(words[lines.len()..], ["The disk of d is corrupted: the next start will detect it"]);
-    let undo: Vec<String> = standing.into_iter().map(|(_, undo)| undo).filter(|undo| !undo.is_empty()).collect();
+    let undo: Vec<String> = faults.into_iter().map(|(_, undo)| undo).filter(|undo| !undo.is_empty()).collect();
     assert_eq!(undo.len(), lines.len());
     undo.iter().for_each(|line| assert!(!act(line).1.is_empty(), "{line}"));
     let (left, ..) = act("crash d");

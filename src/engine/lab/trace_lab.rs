@@ -12,8 +12,8 @@ use crate::node::fingerprint_of;
 use crate::scenario::Diagnostic;
 use crate::trace::{self, CellValue, CheckedProperty, Trace, TraceColumn, TraceError};
 use crate::view::{
-    BranchInfo, Card, Cell, Change, ColumnInfo, EnvelopeInfo, Frame, ItemInfo, KeyMoment, LabStatus, Mark, MomentCell,
-    Outcome, PropertyStanding, Reason, Row, Setup, StoryLine,
+    BranchInfo, Cell, Change, ColumnInfo, EnvelopeInfo, Frame, ItemInfo, KeyMoment, LabStatus, Mark, MomentCell,
+    Outcome, PropertyResult, ProtocolLabel, Reason, Row, Setup, StoryLine,
 };
 
 const ONE_BRANCH: &str = "A trace has only one branch.";
@@ -126,7 +126,7 @@ impl TraceLab {
     }
 
     fn is_failed(&self, at: usize, cell: (usize, usize)) -> bool {
-        let breaches = self.trace.properties.iter().filter_map(|law| law.violation.as_ref());
+        let breaches = self.trace.properties.iter().filter_map(|property| property.violation.as_ref());
         let here = breaches.filter(|breach| breach.moment == at);
         here.flat_map(|breach| &breach.cells).any(|(row, column)| (usize::from(*row), usize::from(*column)) == cell)
     }
@@ -216,7 +216,7 @@ impl TraceLab {
     }
 
     fn outcome(&self) -> Outcome {
-        Outcome { standing: "holds", words: "✅ recorded".to_owned(), frame: None, expectations: Vec::new() }
+        Outcome { status: "holds", words: "✅ recorded".to_owned(), frame: None, expectations: Vec::new() }
     }
 }
 
@@ -226,14 +226,15 @@ fn time_ms(frame: usize) -> f64 {
 
 impl Lab for TraceLab {
     fn setup(&self) -> Setup {
-        let law = |law: &CheckedProperty| ItemInfo { id: law.id, title: law.title, help: law.help };
+        let property =
+            |property: &CheckedProperty| ItemInfo { id: property.id, title: property.title, help: property.help };
         let summary = "A trace recorded by another tool. It is read-only.";
         Setup {
             version: VERSION,
             title: self.trace.title.clone(),
             protocol: match self.trace.calls.is_empty() {
-                true => Card { key: "trace", title: "Trace", summary },
-                false => Card { key: "history", title: "History", summary },
+                true => ProtocolLabel { key: "trace", title: "Trace", summary },
+                false => ProtocolLabel { key: "history", title: "History", summary },
             },
             transport: "direct",
             module: "trace",
@@ -249,7 +250,7 @@ impl Lab for TraceLab {
             relations: Vec::new(),
             sheets: Vec::new(),
             requests: Vec::new(),
-            properties: self.trace.properties.iter().map(law).collect(),
+            properties: self.trace.properties.iter().map(property).collect(),
             kinds: self.kinds.clone(),
         }
     }
@@ -285,11 +286,11 @@ impl Lab for TraceLab {
         let at = self.shown;
         let since = since.unwrap_or(at.saturating_sub(1)).min(at);
         let rows: Vec<Row> = (0..self.trace.rows.len()).map(|row| self.row(row, at, since)).collect();
-        let standing = |law: &CheckedProperty| {
-            let breach = law.violation.as_ref().filter(|breach| breach.moment <= at);
-            PropertyStanding {
-                id: law.id,
-                standing: if breach.is_some() { "broken" } else { "holds" },
+        let status = |property: &CheckedProperty| {
+            let breach = property.violation.as_ref().filter(|breach| breach.moment <= at);
+            PropertyResult {
+                id: property.id,
+                status: if breach.is_some() { "broken" } else { "holds" },
                 words: breach.map(|breach| breach.message.clone()).unwrap_or_default(),
                 frame: breach.map(|breach| breach.moment),
             }
@@ -310,12 +311,12 @@ impl Lab for TraceLab {
             mark,
             changed: rows.iter().flat_map(|row| &row.cells).filter(|cell| cell.is_changed).count(),
             rows,
-            properties: self.trace.properties.iter().map(standing).collect(),
+            properties: self.trace.properties.iter().map(status).collect(),
             rules: Vec::new(),
             params: Vec::new(),
             network: Vec::new(),
             cuts: Vec::new(),
-            standing: Vec::new(),
+            active_faults: Vec::new(),
             in_flight: self.trace.envelopes.partition_point(|envelope| envelope.sent <= at) - self.arrivals[at],
         }
     }
@@ -339,7 +340,7 @@ impl Lab for TraceLab {
         let envelopes = &self.trace.envelopes;
         let sent = envelopes.partition_point(|envelope| envelope.sent <= self.shown);
         let first = sent.saturating_sub(count.min(ROWS_MAX));
-        let card = |(id, envelope): (usize, &trace::TraceEnvelope)| {
+        let message = |(id, envelope): (usize, &trace::TraceEnvelope)| {
             let arrived = envelope.arrived.filter(|frame| *frame <= self.shown);
             EnvelopeInfo {
                 id: id as f64,
@@ -358,14 +359,18 @@ impl Lab for TraceLab {
                 name: String::new(),
             }
         };
-        envelopes.iter().enumerate().take(sent).skip(first).map(card).collect()
+        envelopes.iter().enumerate().take(sent).skip(first).map(message).collect()
     }
 
     fn marks(&self, from: usize) -> Vec<Mark> {
         let mark = |frame: &usize| {
             let moment = &self.trace.moments[*frame];
-            let breach =
-                self.trace.properties.iter().filter_map(|law| law.violation.as_ref()).find(|one| one.moment == *frame);
+            let breach = self
+                .trace
+                .properties
+                .iter()
+                .filter_map(|property| property.violation.as_ref())
+                .find(|one| one.moment == *frame);
             let words = breach.map_or(&moment.sentence, |breach| &breach.message).clone();
             // Every key frame needs a mark, because the page navigates by them.
             let kind = if moment.mark.is_empty() { "news" } else { moment.mark };
@@ -409,14 +414,14 @@ impl Lab for TraceLab {
         after.checked_sub(1).and_then(|index| self.keys.get(index)).copied().unwrap_or(0)
     }
 
-    fn opening(&self) -> usize {
+    fn initial_frame(&self) -> usize {
         if !self.trace.calls.is_empty() {
             // A history opens at its violation, or else at its end.
             return self
                 .trace
                 .properties
                 .iter()
-                .find_map(|law| law.violation.as_ref())
+                .find_map(|property| property.violation.as_ref())
                 .map_or(self.last(), |it| it.moment);
         }
         // Before the first line of a log the table is empty.
@@ -444,7 +449,7 @@ impl Lab for TraceLab {
             Job::Search { words } => Task::Search { query: self.query(&words)?, next: 0, hits: Vec::new() },
             Job::Chain => Task::Done(Found::Chain(format!("{:016x}", fingerprint_of(&self.text)))),
             Job::Clients => Task::Done(Found::Calls(self.trace.calls.clone())),
-            Job::Strike { .. } | Job::Compare { .. } => return Err(Diagnostic::plain(READ_ONLY)),
+            Job::ReplayWithout { .. } | Job::Compare { .. } => return Err(Diagnostic::plain(READ_ONLY)),
         });
         Ok(())
     }
@@ -522,7 +527,7 @@ mod tests {
     fn a_trace_is_read_only() {
         let mut lab = etcd();
         let mut why = vec![lab.enqueue("crash 1", None)];
-        why.extend([Job::Strike { frame: 1 }, Job::Compare { one: 0, other: 0 }].map(|job| lab.begin(job)));
+        why.extend([Job::ReplayWithout { frame: 1 }, Job::Compare { one: 0, other: 0 }].map(|job| lab.begin(job)));
         assert!(why.iter().all(|why| why.as_ref().is_err_and(|error| error.message == READ_ONLY)), "{why:?}");
         assert!(lab.grid("knows", None, None).is_err() && lab.sheet("log", None, None, None).is_err());
         assert!(lab.compute(&["term > 1"]).is_err() && lab.compute(&[]).is_ok());
@@ -587,9 +592,9 @@ mod tests {
         assert_eq!(lab.setup().kinds[..3], ["MsgVote", "MsgVoteResp", "MsgAppResp"]);
         let last = lab.status().frames;
         lab.seek(last, None).expect("the frame exists");
-        let card = lab.messages(500).into_iter().find(|card| card.fate == "delivered").expect("one arrived");
-        lab.seek(card.sent_frame, None).expect("the frame exists");
-        let then = lab.messages(500).into_iter().find(|other| other.id == card.id).expect("it is sent");
+        let message = lab.messages(500).into_iter().find(|message| message.fate == "delivered").expect("one arrived");
+        lab.seek(message.sent_frame, None).expect("the frame exists");
+        let then = lab.messages(500).into_iter().find(|other| other.id == message.id).expect("it is sent");
         assert_eq!((then.fate, then.fate_frame), ("in flight", None));
         assert!(lab.frame(None).in_flight > 0);
     }

@@ -129,7 +129,7 @@ impl<'a> Transcript<'a> {
         for key in self.keys.as_slice() {
             self.timeline.seek(key.frame);
             let world = self.timeline.world();
-            visit(&rows(world, &contents(world), &Contents::default(), self.timeline.standings(), key.node));
+            visit(&rows(world, &contents(world), &Contents::default(), self.timeline.statuses(), key.node));
         }
     }
 
@@ -152,7 +152,7 @@ impl Iterator for Transcript<'_> {
         let key = self.keys.next()?;
         let since = std::mem::replace(&mut self.since, key.frame);
         let caption = caption::of_run(&mut self.timeline, &self.failed, since, key.frame, None);
-        let (world, standings) = (self.timeline.world(), self.timeline.standings());
+        let (world, statuses) = (self.timeline.world(), self.timeline.statuses());
         let mut sheets = Vec::new();
         for (index, (sheet, was)) in self.info.sheets.iter().zip(&mut self.sheets_were).enumerate() {
             let now = fill_sheet(world, index, None, None);
@@ -164,27 +164,27 @@ impl Iterator for Transcript<'_> {
             *was = now;
         }
         let now = contents(world);
-        let rows = rows(world, &now, &self.was, standings, key.node);
+        let rows = rows(world, &now, &self.was, statuses, key.node);
         self.was = now;
-        let is_failing = matches!(key.kind, KeyKind::Failure(_)) || standings.iter().any(|standing| standing.is_broken);
+        let is_failing = matches!(key.kind, KeyKind::Failure(_)) || statuses.iter().any(|status| status.is_broken);
         let emphasis = Emphasis {
             differences: if is_failing { differences(key.frame, world, self.info, &rows) } else { Vec::new() },
             health: health_paragraph(&self.health, since, &key),
-            faults: standing_faults(self.scenario, world, &rows),
+            faults: fault_sentences(self.scenario, world, &rows),
         };
         let (mark, sentence) = (mark_word(key.kind), caption.paragraph());
         Some((KeyFrame { frame: key.frame, at_ms: key.at_ms, mark, sentence, rows, sheets }, emphasis))
     }
 }
 
-fn standing_faults(scenario: &Scenario, world: &World<Erased>, rows: &[Row]) -> Vec<String> {
+fn fault_sentences(scenario: &Scenario, world: &World<Erased>, rows: &[Row]) -> Vec<String> {
     let node = |row: &Row| CardNode { name: row.name.clone(), status: row.status.to_owned(), ..CardNode::default() };
-    let standing = active_faults(scenario, world).into_iter();
+    let faults = active_faults(scenario, world).into_iter();
     let network = params(&world.network().options).into_iter();
     let mut card = TableCard {
         rows: rows.iter().map(node).collect(),
         cuts: cuts(world).into_iter().map(|cut| CardLink { from: cut.from, to: cut.to }).collect(),
-        standing: standing.map(|it| CardFault { words: it.words, undo: it.undo, node: it.node }).collect(),
+        active_faults: faults.map(|it| CardFault { words: it.words, undo: it.undo, node: it.node }).collect(),
         network: network.map(|it| CardSetting { id: it.id.to_owned(), value: it.value }).collect(),
         ..TableCard::default()
     };

@@ -18,7 +18,7 @@ pub(super) struct When<'s> {
     pub table: &'s PlannedTable,
     /// What is probably wrong with it. See `scenario::query_advice`.
     pub advice: Vec<Diagnostic>,
-    /// Whether each word may occur anywhere in a step's text, even within another word. Released scripts rely on that.
+    /// Whether each word may occur anywhere in a step's text, even within another word. Stored scripts rely on that.
     pub is_loose: bool,
     clauses: Vec<Clause>,
     terms: Vec<Term>,
@@ -149,8 +149,8 @@ impl<'s> When<'s> {
         since: usize,
         extent: &str,
     ) -> Diagnostic {
-        if let Some(mistake) = self.advice.iter().find(|advice| advice.is_warning) {
-            return Diagnostic { is_warning: false, ..mistake.clone() };
+        if let Some(warning) = self.advice.iter().find(|advice| advice.is_warning) {
+            return Diagnostic { is_warning: false, ..warning.clone() };
         }
         let mut message =
             format!("The moment of this table never comes: “{}” does not happen {extent}.", self.table.when);

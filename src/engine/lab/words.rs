@@ -50,7 +50,7 @@ pub(crate) fn describe_mark(info: &ProtocolInfo, key: &Key, line: Option<&str>, 
 }
 
 /// Describes a message's content, without its kind.
-pub fn envelope_words<P: Presentation>(envelope: &Envelope<P::Message>, roster: &Roster) -> String {
+pub fn envelope_text<P: Presentation>(envelope: &Envelope<P::Message>, roster: &Roster) -> String {
     match &envelope.content {
         Payload::Message(message) => P::describe(message, roster),
         Payload::Dial => format!("{} asks for a connection", roster.name(envelope.from)),

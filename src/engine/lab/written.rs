@@ -53,7 +53,7 @@ pub struct WrittenTable {
 /// # Errors
 /// A `when` line is invalid or never true, or a `show` line matches no message.
 pub fn written_tables(scenario: &Scenario, seed: u64) -> Result<Vec<WrittenTable>, Diagnostic> {
-    Ok(told_tables(scenario, seed)?.into_iter().map(|found| found.table).collect())
+    Ok(story_tables(scenario, seed)?.into_iter().map(|found| found.table).collect())
 }
 
 /// A table, and what it shows of the run.
@@ -65,7 +65,7 @@ pub(super) struct Found {
 }
 
 /// As [`written_tables`].
-pub(super) fn told_tables(scenario: &Scenario, seed: u64) -> Result<Vec<Found>, Diagnostic> {
+pub(super) fn story_tables(scenario: &Scenario, seed: u64) -> Result<Vec<Found>, Diagnostic> {
     let without = scenario.story_without();
     let (mut shared, mut own) = (Vec::new(), Vec::new());
     for table in &scenario.tables {

@@ -220,7 +220,7 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
         }
         Action::Skip { text, .. } => format!("# skipped: {text}"),
         // Random faults are drawn from the RNG, so no script line can trigger one.
-        Action::Befall => "befall".to_owned(),
+        Action::InjectNext => "befall".to_owned(),
         Action::Spawn { name: new, contact: Some(contact), .. } => format!("spawn {new} through {}", name(contact)),
         Action::Spawn { name: new, contact: None, .. } => format!("spawn {new}"),
         Action::Cut { links } | Action::Heal { links } => format!("{word} {}", write_links(links, roster)),

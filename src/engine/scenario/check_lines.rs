@@ -156,13 +156,13 @@ mod tests {
     const STEPS: [&str; 2] = ["timers", "crashes"];
 
     fn diagnostic(lines: &str) -> String {
-        let text = format!("protocol {}\nnodes b c\nrun 1s\n{lines}", registry().cards()[0].module.protocol);
+        let text = format!("protocol {}\nnodes b c\nrun 1s\n{lines}", registry().summaries()[0].module.protocol);
         read_asked(&text, &STEPS).expect_err("the script is invalid").to_string()
     }
 
     #[test]
     fn parses_checker_lines_alongside_the_scenario() {
-        let protocol = registry().cards()[0].module.protocol;
+        let protocol = registry().summaries()[0].module.protocol;
         let text =
             format!("protocol {protocol}\ncheck timers 3 crashes 1\nnodes b c\nask write x=1\nexpect shortest 8\n");
         let (scenario, asked) = read_asked(&text, &STEPS).expect("the script is valid");

@@ -44,7 +44,7 @@ impl Diagnostic {
 
     /// As [`absent`](Self::absent), with a list of the modules that the registry does have.
     pub fn absent_from(registry: &Registry, module: &Module) -> Self {
-        let here: Vec<String> = registry.cards().iter().map(|card| card.module.words()).collect();
+        let here: Vec<String> = registry.summaries().iter().map(|summary| summary.module.words()).collect();
         let (what, here) = (quoted(&module.words()), choices(here.iter().map(String::as_str)));
         Self::plain(format!("The protocol {what} is not in this build, which has {here}."))
     }

@@ -116,7 +116,7 @@ fn offer_list(offers: &mut Vec<Completion>, list: List, scenario: &Scenario, bef
             }
         }
         List::Ladders => vocabulary.presets.iter().for_each(|preset| offer(offers, preset.id, preset.title, preset.id)),
-        List::NetworkOptions => offer_settings(offers, &Options::default().cards()),
+        List::NetworkOptions => offer_settings(offers, &Options::default().infos()),
         List::Params => offer_settings(offers, &vocabulary.params),
         List::Rules => vocabulary.rules.iter().for_each(|info| offer(offers, info.id, info.title, info.id)),
         List::Switches => {

@@ -740,32 +740,33 @@ mod tests {
     /// A column named “count” could not be used in an expectation, and a request named “cut” could not be sent.
     #[test]
     fn no_protocol_uses_a_reserved_word() {
-        for card in registry().cards() {
-            let vocabulary = registry().info(card.module.key).map(Vocabulary::of).expect("the module is in the list");
+        for summary in registry().summaries() {
+            let vocabulary =
+                registry().info(summary.module.key).map(Vocabulary::of).expect("the module is in the list");
             for column in &vocabulary.columns {
-                assert!(!BEFORE_COLUMNS.contains(column), "{}: {column}", card.module.key);
+                assert!(!BEFORE_COLUMNS.contains(column), "{}: {column}", summary.module.key);
             }
             for form in vocabulary.requests {
                 // The common action is `cancel every`.
                 let is_reserved = is_verb(form.verb) && form.verb != "cancel";
-                assert!(!is_reserved && form.verb != "at", "{}: {}", card.module.key, form.verb);
+                assert!(!is_reserved && form.verb != "at", "{}: {}", summary.module.key, form.verb);
             }
             for kind in vocabulary.kinds {
                 let is_one_word = !kind.contains(char::is_whitespace);
-                assert!(is_one_word && !NETWORK_KINDS.contains(kind), "{}: {kind}", card.module.key);
+                assert!(is_one_word && !NETWORK_KINDS.contains(kind), "{}: {kind}", summary.module.key);
             }
             for (place, id) in vocabulary.preset_ids().enumerate() {
                 let is_one_word = !id.is_empty() && !id.contains(char::is_whitespace);
                 let is_first = vocabulary.preset_ids().position(|other| other == id) == Some(place);
-                assert!(is_one_word && is_first, "{}: {id}", card.module.key);
+                assert!(is_one_word && is_first, "{}: {id}", summary.module.key);
             }
         }
     }
 
     #[test]
     fn every_default_script_parses() {
-        for card in registry().cards() {
-            assert_eq!(read(&card.script()).map(|scenario| scenario.module), Ok(card.module));
+        for summary in registry().summaries() {
+            assert_eq!(read(&summary.script()).map(|scenario| scenario.module), Ok(summary.module));
         }
     }
 }

@@ -133,7 +133,7 @@ impl Judge {
         let decided = self.cases.iter().filter(|case| case.decision.is_some()).count();
         let broken = self.cases.iter().filter_map(|case| case.decision.as_ref()).filter(|decision| !decision.is_met);
         let first = broken.min_by_key(|decision| decision.look.frame);
-        let (standing, message) = match first {
+        let (status, message) = match first {
             Some(decision) => ("broken", format!("❌ broken at frame {}", decision.look.frame)),
             None if self.cases.is_empty() => ("open", String::new()),
             None if decided == self.cases.len() => ("holds", "✅ holds".to_owned()),
@@ -144,13 +144,13 @@ impl Judge {
             Expected {
                 line: expectation.line,
                 text: expectation.text.clone(),
-                standing: decision.map_or("open", |decision| if decision.is_met { "holds" } else { "broken" }),
+                status: decision.map_or("open", |decision| if decision.is_met { "holds" } else { "broken" }),
                 words: decision.map(|decision| decision.message.clone()).unwrap_or_default(),
                 frame: decision.map(|decision| decision.look.frame),
             }
         };
         Outcome {
-            standing,
+            status,
             words: message,
             frame: first.map(|decision| decision.look.frame),
             expectations: self.expectations.iter().zip(&self.cases).map(expected).collect(),
@@ -321,7 +321,7 @@ impl Case {
         match &expected.claim {
             Claim::Property(place) => {
                 // An invariant is looked at in every frame, and the text of a frame in which it holds is never shown.
-                let holds = here.standings().get(*place).is_some_and(|it| matches!(it.reported(), Finding::Holds));
+                let holds = here.statuses().get(*place).is_some_and(|it| matches!(it.reported(), Finding::Holds));
                 if holds && !is_last && !expected.is_negated && matches!(expected.when, When::During(..)) {
                     return Observation::new(true, frame, String::new());
                 }
@@ -359,7 +359,7 @@ impl Case {
 /// Whether a property holds; `None` where that was not checked.
 fn property<P: Presentation>(place: usize, here: &Cursor<P>) -> (Option<bool>, String) {
     let title = P::properties(here.world().rules()).nth(place).map_or("?", |property| property.title);
-    match here.standings().get(place).map(PropertyStatus::reported) {
+    match here.statuses().get(place).map(PropertyStatus::reported) {
         Some(Finding::Broken { why, cells }) => {
             let subject = cells.first().map_or(NodeId(0), |(node, _)| *node);
             (Some(false), P::narrate(why, None, here.world().roster()).sentence(subject, here.world().roster()))

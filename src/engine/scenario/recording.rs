@@ -168,7 +168,7 @@ fn read_input(words: &[&str], members: &Roster) -> Option<RecordedInput> {
         ("message", 4) => message(None),
         ("lost", 5) => message(Some(match words[4] {
             "cut" => Cause::Cut,
-            "chance" => Cause::Chance,
+            "chance" => Cause::Random,
             "down" => Cause::ReceiverDown,
             "closed" => Cause::Closed,
             "full" => Cause::Full,

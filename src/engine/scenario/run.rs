@@ -253,7 +253,7 @@ pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remark
     let unmet = unmet(scenario, &timeline, &given);
     remarks.is_undecided = !unmet.is_empty() && unmet.iter().all(|it| it.is_unchecked);
     drop(timeline);
-    let fix = scenario.fix().filter(|_| given.standing == "broken");
+    let fix = scenario.fix().filter(|_| given.status == "broken");
     let mut with_fix = None;
     if let Some(fix) = fix {
         let (played, skipped) = played_with(scenario, fix, seed)?;
@@ -266,19 +266,17 @@ pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remark
         (None | Some(Verdict::Holds), _) if remarks.is_undecided => {
             broken(format!("undecided: {} Remove that cause, or expect it at another time.", why(&given)))
         }
-        (Some(Verdict::Broken(_)), _) if given.standing != "broken" => {
-            broken("declared broken, but it holds".to_owned())
-        }
+        (Some(Verdict::Broken(_)), _) if given.status != "broken" => broken("declared broken, but it holds".to_owned()),
         (Some(Verdict::Broken(_)), fixed) => match (mark_mismatch(scenario, &given), fixed) {
             (Some(why), _) => broken(why),
             (None, None) => (true, "❌ broken, as declared".to_owned()),
-            (None, Some((fix, with_fix))) if with_fix.standing == "broken" => {
+            (None, Some((fix, with_fix))) if with_fix.status == "broken" => {
                 broken(format!("broken with {}, too: {}", fix.describe(), why(with_fix)))
             }
             (None, Some((fix, _))) => {
-                let skipped = skipped_words(&remarks.skipped_with_fix);
+                let skipped = skipped_text(&remarks.skipped_with_fix);
                 let message = format!("❌ broken, as declared; ✅ with {}{skipped}", fix.describe());
-                // Released scripts without marks and `without` were never required to name a minimal fix.
+                // Stored scripts without marks and `without` were never required to name a minimal fix.
                 let must_be_minimal = !scenario.marked_lines().is_empty() || !fix.without.is_empty();
                 match redundant_rule(scenario, fix, seed)? {
                     Some(why) if must_be_minimal => broken(why),
@@ -287,7 +285,7 @@ pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remark
                 }
             }
         },
-        (_, _) if given.standing == "broken" => broken(format!("declared to hold, but broken: {}", why(&given))),
+        (_, _) if given.status == "broken" => broken(format!("declared to hold, but broken: {}", why(&given))),
         (Some(Verdict::Holds), _) => (true, "✅ holds".to_owned()),
         (None, _) if given.expectations.is_empty() => (true, "ran to completion".to_owned()),
         (None, _) => (true, "✅ holds (without a verdict)".to_owned()),
@@ -310,7 +308,7 @@ fn played_with(scenario: &Scenario, fix: &Fix, seed: u64) -> Result<(Played<Eras
 }
 
 /// What follows the fix in the summary if it has made actions impossible.
-fn skipped_words(skipped: &[Diagnostic]) -> String {
+fn skipped_text(skipped: &[Diagnostic]) -> String {
     let lines: Vec<String> = skipped.iter().filter_map(|why| Some(why.line?.to_string())).collect();
     match &lines[..] {
         [] => String::new(),
@@ -322,11 +320,11 @@ fn skipped_words(skipped: &[Diagnostic]) -> String {
 /// Describes the first mismatch between failed and marked expectations; `None` if they agree or none is marked.
 fn mark_mismatch(scenario: &Scenario, given: &Outcome) -> Option<String> {
     let marked = scenario.marked_lines();
-    let is_other = |expected: &&Expected| (expected.standing == "broken") != marked.contains(&expected.line);
+    let is_other = |expected: &&Expected| (expected.status == "broken") != marked.contains(&expected.line);
     let first = given.expectations.iter().find(is_other).filter(|_| !marked.is_empty())?;
     let place = format!("line {}, “{}”", first.line, first.text);
     let message = &first.words;
-    Some(match first.standing {
+    Some(match first.status {
         "broken" => {
             format!("{place}, fails but is not marked: {message} Write “expect {BROKEN_MARK}” if that is intended.")
         }
@@ -339,7 +337,7 @@ fn redundant_rule(scenario: &Scenario, fix: &Fix, seed: u64) -> Result<Option<St
     // Without its only rule it is the run as given, which is broken.
     for (place, (id, _)) in fix.switches().enumerate().filter(|_| fix.len() > 1) {
         let fewer = fix.but(place);
-        if played_with(scenario, &fewer, seed)?.0.outcome.standing != "broken" {
+        if played_with(scenario, &fewer, seed)?.0.outcome.status != "broken" {
             let message = format!("{id} is not needed: the run holds with {} alone", fewer.describe());
             return Ok(Some(message));
         }
@@ -349,7 +347,7 @@ fn redundant_rule(scenario: &Scenario, fix: &Fix, seed: u64) -> Result<Option<St
 
 /// Describes the expectation that failed first.
 fn why(outcome: &Outcome) -> String {
-    let broken = outcome.expectations.iter().filter(|expected| expected.standing == "broken");
+    let broken = outcome.expectations.iter().filter(|expected| expected.status == "broken");
     let Some(first) = broken.min_by_key(|expected| expected.frame) else { return outcome.words.clone() };
     let frame = first.frame.unwrap_or_default();
     format!("line {}, “{}”, at frame {frame}. {}", first.line, first.text, first.words)

@@ -94,7 +94,7 @@ impl Stepper {
 
     /// Whether all properties hold at this moment, so that no liveness timeout runs.
     pub fn is_settled(&self) -> bool {
-        self.cursor.standings().iter().all(|status| matches!(status.finding, Finding::Holds))
+        self.cursor.statuses().iter().all(|status| matches!(status.finding, Finding::Holds))
     }
 
     /// The first violated property, with its sentence.

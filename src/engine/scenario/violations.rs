@@ -76,12 +76,12 @@ pub(crate) struct Unmet {
     pub is_unchecked: bool,
 }
 
-/// Tells the expectations that are violated from those that are undecided.
+/// Separates the expectations that are violated from those that are undecided.
 pub(super) fn unmet(scenario: &Scenario, timeline: &Timeline<Erased>, outcome: &Outcome) -> Vec<Unmet> {
     let time_of = |frame| timeline.entry(frame).map_or(0, |entry| entry.at_ms);
     let mut all = Vec::new();
     for (line, result) in scenario.expectations.iter().zip(&outcome.expectations) {
-        let Some(frame) = result.frame.filter(|_| result.standing == "broken") else { continue };
+        let Some(frame) = result.frame.filter(|_| result.status == "broken") else { continue };
         let message = result.words.clone();
         let property = if let Claim::Property(index) = line.claim { Some(index) } else { None };
         let mut unmet = Unmet {
@@ -94,7 +94,7 @@ pub(super) fn unmet(scenario: &Scenario, timeline: &Timeline<Erased>, outcome: &
         };
         if let Some(index) = property
             && let Ok(here) = timeline.cursor(Position { frame, ..timeline.position() })
-            && matches!(here.standings()[index].finding, Finding::Unchecked { .. })
+            && matches!(here.statuses()[index].finding, Finding::Unchecked { .. })
         {
             // A property that has given up on some of its checks may still find a violation later.
             let is_covered = |later: usize| match line.when {

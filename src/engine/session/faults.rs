@@ -53,7 +53,7 @@ pub struct ObservedProperty {
     pub id: String,
     pub title: String,
     /// At the last frame, as that has it.
-    pub standing: String,
+    pub status: String,
     /// The frame of its latest violation since the faults began.
     pub violated_at: Option<u32>,
 }
@@ -112,9 +112,9 @@ impl Faults {
         let is_violated = |it: &&ObservedProperty| match run.phase {
             _ if !self.liveness.contains(&&*it.id) => it.violated_at.is_some(),
             FaultPhase::Faults | FaultPhase::Healed | FaultPhase::Impaired => false,
-            FaultPhase::Ended => it.standing == "broken",
+            FaultPhase::Ended => it.status == "broken",
             // A cluster that has stopped takes no step at which its deadline could expire.
-            FaultPhase::Quiet => it.standing == "broken" || it.standing == "open",
+            FaultPhase::Quiet => it.status == "broken" || it.status == "open",
         };
         if let Some(ObservedProperty { id, title, .. }) =
             judged().filter(is_violated).min_by_key(|it| it.violated_at.unwrap_or(u32::MAX))
@@ -123,8 +123,8 @@ impl Faults {
             self.failure = Some(Failure { summary, property: Some(id.clone()), script: None });
             return Some(Outcome::Violated(()));
         }
-        let titles = |standings: &[&str]| {
-            Vec::from_iter(judged().filter(|it| standings.contains(&&*it.standing)).map(|it| &*it.title))
+        let titles = |statuses: &[&str]| {
+            Vec::from_iter(judged().filter(|it| statuses.contains(&&*it.status)).map(|it| &*it.title))
         };
         let open = titles(&["open", "broken"]);
         let given_up = titles(&["unchecked"]);

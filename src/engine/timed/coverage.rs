@@ -153,7 +153,7 @@ impl Coverage {
         }
     }
 
-    /// Strikes reasons off the list, because the run is not about them.
+    /// Removes reasons from the list, because the run is not about them.
     pub fn clear(&mut self, reasons: &[Reason]) {
         self.lacking.retain(|reason| !reasons.contains(reason));
     }
@@ -163,13 +163,13 @@ impl Coverage {
         self.unreached.clear();
     }
 
-    /// Strikes off reasons against which there is evidence.
+    /// Removes reasons against which there is evidence.
     fn refute(&mut self, reasons: &[Reason]) {
         let refuted = self.lacking.extract_if(.., |reason| reasons.contains(reason));
         self.sample.reached.extend(refuted.filter_map(Reason::goal).map(str::to_owned));
     }
 
-    /// Strikes off the conditions whose indices are accepted.
+    /// Removes the conditions whose indices are accepted.
     pub fn reach(&mut self, is_reached: &dyn Fn(Option<usize>) -> bool) {
         self.sample.reached.extend(self.unreached.extract_if(.., |it| is_reached(it.index)).map(|it| it.goal));
     }
@@ -190,7 +190,7 @@ impl Coverage {
     /// Takes a frame into account. An invariant has to be checked in each, and any other property in the last.
     pub fn see_properties(&mut self, here: &Cursor<Erased>, is_last: bool) {
         let is_unchecked = |finding: &Finding<Erased>| matches!(finding, Finding::Unchecked { .. });
-        if here.standings().iter().any(|status| is_unchecked(&status.finding)) {
+        if here.statuses().iter().any(|status| is_unchecked(&status.finding)) {
             let mut due = here.properties().filter(|(it, _)| is_last || it.kind == PropertyKind::Safety);
             if due.any(|(it, status)| is_unchecked(&status.finding) && self.properties.contains(&it.id)) {
                 self.add(Reason::GaveUp);

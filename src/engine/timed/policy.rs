@@ -1,4 +1,4 @@
-//! Which faults a search may inject. Every driver asks here, so none raises an alarm with a fault that another would
+//! Which faults a search may inject. Every driver asks here, so none reports a failure with a fault that another would
 //! leave out. A driver draws first and filters then, so an exclusion changes no other draw.
 
 use super::fault_kinds::{HEAL, Kind, SPAWN};

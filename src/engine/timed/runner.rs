@@ -76,7 +76,7 @@ impl<'a> Runner<'a> {
         deadlines: Deadlines,
         events: &'a Cell<u64>,
     ) -> Self {
-        let timeout_ms = (0..run.standings().len()).map(|index| run.world().deadline_ms(index)).max();
+        let timeout_ms = (0..run.statuses().len()).map(|index| run.world().deadline_ms(index)).max();
         // Starting a cluster is work too.
         events.update(|count| count + run.world().roster().len() as u64);
         let mut runner = Self {
@@ -179,7 +179,7 @@ impl<'a> Runner<'a> {
 
     /// Whether `expect property ID` would fail now.
     pub fn fails(&self, id: &str) -> bool {
-        self.run.properties().any(|(it, standing)| it.id == id && matches!(standing.reported(), Finding::Broken { .. }))
+        self.run.properties().any(|(it, status)| it.id == id && matches!(status.reported(), Finding::Broken { .. }))
     }
 
     fn check(&mut self, is_after_line: bool) {
@@ -191,11 +191,11 @@ impl<'a> Runner<'a> {
                 it.counter = it.condition.count(it.counter, it.condition.measure(step, self.run.world()));
             }
         }
-        if !self.run.standings().iter().any(|standing| standing.is_broken) {
+        if !self.run.statuses().iter().any(|status| status.is_broken) {
             return;
         }
-        let violated = self.run.properties().find(|(property, standing)| {
-            standing.is_broken
+        let violated = self.run.properties().find(|(property, status)| {
+            status.is_broken
                 && self.properties.contains(&property.id)
                 && (property.kind == PropertyKind::Safety || self.must_converge())
         });

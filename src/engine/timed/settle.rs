@@ -22,7 +22,7 @@ pub fn convergence_ms(info: &ProtocolInfo, workload: &Workload, world: &World<Er
 impl Runner<'_> {
     /// Whether any of the protocol's properties is false now, however briefly.
     pub fn is_unsettled(&self) -> bool {
-        self.run.standings().iter().any(|standing| matches!(standing.finding, Finding::Broken { .. }))
+        self.run.statuses().iter().any(|status| matches!(status.finding, Finding::Broken { .. }))
     }
 
     /// A checked property that does not hold now.

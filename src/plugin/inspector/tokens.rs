@@ -1,6 +1,6 @@
 //! Splits JavaScript into tokens, with their lines and matching brackets.
 //!
-//! The source has already been loaded, so it is valid. A regular expression is told from a division by the token before
+//! The source has already been loaded, so it is valid. A regular expression differs from a division by the token before
 //! it, which is wrong only for one that starts a statement after `}`.
 
 /// The words after which an expression goes on.

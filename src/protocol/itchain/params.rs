@@ -28,7 +28,7 @@ pub struct Params {
     /// Time after which an unfinished election ends.
     pub election_limit_ms: u32,
     /// How long a node waits for a block before it gives up on the leader.
-    pub patience_ms: u32,
+    pub leader_timeout_ms: u32,
     /// How long a node waits for a block that it fetches.
     pub sync_ms: u32,
     /// Time between attempts to dial an unresponsive node.
@@ -49,7 +49,7 @@ impl Default for Params {
             batch_ms: 1_000,
             election_ms: 150,
             election_limit_ms: 10_000,
-            patience_ms: 3_000,
+            leader_timeout_ms: 3_000,
             sync_ms: 1_000,
             redial_ms: 5_000,
             gossip_ms: 5_000,
@@ -83,7 +83,7 @@ const TIMES: [Time; 8] = [
         |params| &mut params.election_limit_ms,
     ),
     ("patience", "Leader timeout", "How long a node waits for a block before it gives up on the leader.", |params| {
-        &mut params.patience_ms
+        &mut params.leader_timeout_ms
     }),
     ("sync", "Block request timeout", "How long a node waits for a block that it fetches from a peer.", |params| {
         &mut params.sync_ms
@@ -107,14 +107,14 @@ impl Params {
 }
 
 impl ParamSet for Params {
-    fn cards(&self) -> Vec<ParamInfo> {
+    fn infos(&self) -> Vec<ParamInfo> {
         let mut own = self.clone();
-        let mut cards: Vec<ParamInfo> = Vec::with_capacity(TIMES.len() + 2);
+        let mut infos: Vec<ParamInfo> = Vec::with_capacity(TIMES.len() + 2);
         for (id, title, help, time) in TIMES {
             let value = write_duration_ms((*time(&mut own)).into());
-            cards.push(ParamInfo { id, title, help, unit: "ms", value, choices: &[] });
+            infos.push(ParamInfo { id, title, help, unit: "ms", value, choices: &[] });
         }
-        cards.push(ParamInfo {
+        infos.push(ParamInfo {
             id: "engine",
             title: "Engine",
             help: "The consensus engine: PBFT voting, or none.",
@@ -122,7 +122,7 @@ impl ParamSet for Params {
             value: ENGINES.iter().find(|(_, engine)| *engine == self.engine).map_or("", |(word, _)| word).to_owned(),
             choices: &[ENGINES[0].0, ENGINES[1].0],
         });
-        cards.push(ParamInfo {
+        infos.push(ParamInfo {
             id: "network",
             title: "Network",
             help: "The network's name in the genesis configuration. Nodes that start with different names have \
@@ -131,7 +131,7 @@ impl ParamSet for Params {
             value: self.network.clone(),
             choices: &[],
         });
-        cards
+        infos
     }
 
     fn set(&mut self, id: &str, value: &str) -> Result<(), ParamError> {
@@ -161,13 +161,13 @@ mod tests {
     #[test]
     fn parameters_round_trip() {
         let mut params = Params::default();
-        for card in Params::default().cards() {
-            params.set(card.id, &card.value).expect(card.id);
+        for info in Params::default().infos() {
+            params.set(info.id, &info.value).expect(info.id);
         }
         assert_eq!(params, Params::default());
         params.set("network", "other").expect("it is a name");
         params.set("patience", "2.5s").expect("it is a time");
-        assert_eq!((params.network.as_str(), params.patience_ms), ("other", 2_500));
+        assert_eq!((params.network.as_str(), params.leader_timeout_ms), ("other", 2_500));
     }
 
     #[test]

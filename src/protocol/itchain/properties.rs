@@ -27,14 +27,14 @@ pub static PROPERTIES: &[Property<ItChain>] = &[
         id: "one_leader",
         title: "One leader per term",
         help: "No two connected nodes are leaders in the same term. With agreed members, no two are ever elected in one term, connected or not.",
-        demand: Requirement::Settles(&leader_timeout_ms),
+        demand: Requirement::Eventually(&leader_timeout_ms),
         check: &one_leader,
     },
     Property {
         id: "same_leader",
         title: "Leader agreement",
         help: "All nodes that reach each other follow the same leader. Assumes that the latest leader has a direct link to each of them.",
-        demand: Requirement::Settles(&settle_ms),
+        demand: Requirement::Eventually(&settle_ms),
         check: &same_leader,
     },
     Property {
@@ -55,7 +55,7 @@ pub static PROPERTIES: &[Property<ItChain>] = &[
         id: "nothing_lost",
         title: "No transaction is lost",
         help: "Every transaction whose id was returned to a client is in a pool, in flight or stored.",
-        demand: Requirement::Settles(&leader_timeout_ms),
+        demand: Requirement::Eventually(&leader_timeout_ms),
         check: &nothing_lost,
     },
     Property {
@@ -287,12 +287,12 @@ fn agree(one: &Chain, other: &Chain) -> Option<bool> {
 }
 
 fn leader_timeout_ms(params: &Params) -> u64 {
-    u64::from(params.patience_ms)
+    u64::from(params.leader_timeout_ms)
 }
 
 pub fn settle_ms(params: &Params) -> u64 {
     // Allow for a redial and a status poll, whose interval is at most four leader timeouts.
-    longest_redial_ms(params) + u64::from(params.patience_ms) * 5 + u64::from(params.election_ms) * 20
+    longest_redial_ms(params) + u64::from(params.leader_timeout_ms) * 5 + u64::from(params.election_ms) * 20
 }
 
 fn one_leader(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {

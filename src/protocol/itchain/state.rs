@@ -225,12 +225,12 @@ pub struct Consensus {
     /// Fault injection: whether the node proposes different blocks to different peers.
     pub equivocates: bool,
     /// The state of status polling.
-    pub standing: FollowerStandings,
+    pub status_poll: StatusPoll,
 }
 
 /// A leader's record of which followers may be out of date.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct FollowerStandings {
+pub struct StatusPoll {
     /// The term in which the node leads; `None` for a follower.
     pub leads_in: Option<Term>,
     /// The last height at which this node saw a quorum itself.
@@ -242,7 +242,7 @@ pub struct FollowerStandings {
     /// The fields from here on belong to every node's [`Consensus`], which is an exhaustive public struct.
     pub(crate) roll_call: RollCall,
     /// What will be left of the leader timeout when its timer fires.
-    pub(crate) patience_left_ms: u32,
+    pub(crate) timeout_left_ms: u32,
     /// How often that timer has fired since the last block, counted up to `SILENT_TIMEOUTS`.
     pub(crate) timeouts: u8,
 }
@@ -300,7 +300,8 @@ impl State {
         &self.ivm.members.nodes
     }
 
-    /// The founders that tell this node's network from others; `None` if it knows none, or does not compare them.
+    /// The founders that distinguish this node's network from others; `None` if it knows none, or does not compare
+    /// them.
     pub(crate) fn network(&self) -> Option<&Founders> {
         Some(&self.ivm.members.founders).filter(|founders| self.gateway.networks.are_compared && !founders.is_empty())
     }

@@ -21,7 +21,7 @@ pub fn answer(reply: &Reply, roster: &Roster) -> Answer {
         Reply::Answered(text) => response(text),
         Reply::Alive => done("alive".to_owned()),
         Reply::NotAlive => done("not alive".to_owned()),
-        Reply::Told(id) => done(format!("broadcast {}", broadcast(*id, roster))),
+        Reply::BroadcastStarted(id) => done(format!("broadcast {}", broadcast(*id, roster))),
         Reply::WillFail(fault) => done(format!("{} will fail", fault_word(*fault))),
         Reply::Stalled => done("stalled".to_owned()),
         Reply::Drained => done("drained".to_owned()),

@@ -128,7 +128,7 @@ impl Limits {
 }
 
 impl ParamSet for Limits {
-    fn cards(&self) -> Vec<ParamInfo> {
+    fn infos(&self) -> Vec<ParamInfo> {
         let number = |id, title, help, unit, value| ParamInfo { id, title, help, unit, value, choices: &[] };
         let choice = |id, title, help, value: &str, choices| ParamInfo {
             id,
@@ -249,8 +249,8 @@ mod tests {
     #[test]
     fn limits_round_trip() {
         let mut limits = Limits { max_inbound: 2, answer_ms: None, when_full: WhenFull::Evict, ..Limits::default() };
-        for card in Limits::default().cards() {
-            limits.set(card.id, &card.value).expect(card.id);
+        for info in Limits::default().infos() {
+            limits.set(info.id, &info.value).expect(info.id);
         }
         assert_eq!(limits, Limits::default());
     }

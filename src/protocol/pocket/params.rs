@@ -52,7 +52,7 @@ impl Params {
 
     /// Maximum time to recover after the last fault: to detect a dead peer, redial, complete the handshake and offer
     /// missed broadcasts again.
-    pub fn patience_ms(&self) -> u64 {
+    pub fn recovery_ms(&self) -> u64 {
         let offer_ms = u64::from(self.limits.clean_up_ms) << OFFER_DOUBLINGS_MAX;
         u64::from(self.limits.silence_ms) + 2 * u64::from(self.handshake_ms) + offer_ms
     }
@@ -172,13 +172,13 @@ impl Unit {
 }
 
 impl ParamSet for Params {
-    fn cards(&self) -> Vec<ParamInfo> {
+    fn infos(&self) -> Vec<ParamInfo> {
         let mut own = self.clone();
-        let card = |&Number { id, title, help, unit, place, .. }: &Number| {
+        let info = |&Number { id, title, help, unit, place, .. }: &Number| {
             let value = unit.write(*place(&mut own));
             ParamInfo { id, title, help, unit: unit.word(), value, choices: &[] }
         };
-        NUMBERS.iter().map(card).chain(self.limits.cards()).collect()
+        NUMBERS.iter().map(info).chain(self.limits.infos()).collect()
     }
 
     fn set(&mut self, id: &str, value: &str) -> Result<(), ParamError> {
@@ -196,8 +196,8 @@ mod tests {
     #[test]
     fn parameters_round_trip() {
         let mut params = Params { buffer_bytes: 16, idle_ms: 2_500, ..Params::default() };
-        for card in Params::default().cards() {
-            params.set(card.id, &card.value).expect(card.id);
+        for info in Params::default().infos() {
+            params.set(info.id, &info.value).expect(info.id);
         }
         assert_eq!(params, Params::default());
         assert_eq!((params.body_max(), params.request_ms), (4_087, 400), "as the first implementation has them");

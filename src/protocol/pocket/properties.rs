@@ -47,7 +47,7 @@ fn own<P: Protocol>() -> [Property<Socketed<P>>; 4] {
             id: "all_hear",
             title: "Broadcasts reach all nodes",
             help: "A broadcast arrives at every reachable node of its source’s network that was running when it began.",
-            demand: Requirement::Settles(&coverage_ms::<P>),
+            demand: Requirement::Eventually(&coverage_ms::<P>),
             check: &all_hear,
         },
     ]
@@ -91,14 +91,14 @@ fn coverage_ms<P: Protocol>(params: &ParamsOf<P>) -> u64 {
 pub fn size_allowance_ms<P: Protocol>(rules: &RulesOf<P>, params: &ParamsOf<P>, property: usize, nodes: usize) -> u64 {
     let Some(index) = property.checked_sub(P::properties().len()) else {
         let mut allowance_ms = P::size_allowance_ms(&rules.inner, &params.inner, property, nodes);
-        if matches!(P::properties()[property].demand, Requirement::Settles(_)) {
+        if matches!(P::properties()[property].demand, Requirement::Eventually(_)) {
             // A handshake that has backed off may take longer than `after_reconnecting` allows.
             let opening_ms = u64::from(rules.net.opening_ms(params.net.handshake_ms, OPENING_DOUBLINGS_MAX));
-            allowance_ms += opening_ms.saturating_sub(params.net.patience_ms());
+            allowance_ms += opening_ms.saturating_sub(params.net.recovery_ms());
         }
         return allowance_ms;
     };
-    if !rules.net.cleans_up() || !matches!(own::<P>()[index].demand, Requirement::Settles(_)) {
+    if !rules.net.cleans_up() || !matches!(own::<P>()[index].demand, Requirement::Eventually(_)) {
         return 0;
     }
     let per_node_ms = u64::from(params.net.request_ms.max(params.net.handshake_ms) + params.net.limits.clean_up_ms);
@@ -128,7 +128,7 @@ fn wrapped<P: Protocol>(property: &'static Property<P>) -> Property<Socketed<P>>
         demand: match property.demand {
             Requirement::Always => Requirement::Always,
             Requirement::Serves(within) => Requirement::Serves(through_sockets::<P>(within)),
-            Requirement::Settles(within) => Requirement::Settles(after_reconnecting::<P>(within)),
+            Requirement::Eventually(within) => Requirement::Eventually(after_reconnecting::<P>(within)),
         },
         check: Box::leak(Box::new(move |cluster: &ClusterView<'_, Socketed<P>>| look(property, cluster))),
     }
@@ -143,7 +143,7 @@ fn through_sockets<P: Protocol>(within: Within<P::Params>) -> Within<ParamsOf<P>
 
 /// The same for a property that can hold again only once the sockets have recovered.
 fn after_reconnecting<P: Protocol>(within: Within<P::Params>) -> Within<ParamsOf<P>> {
-    Box::leak(Box::new(move |params: &ParamsOf<P>| within(&params.inner).saturating_add(params.net.patience_ms())))
+    Box::leak(Box::new(move |params: &ParamsOf<P>| within(&params.inner).saturating_add(params.net.recovery_ms())))
 }
 
 fn look<P: Protocol>(property: &Property<P>, cluster: &ClusterView<'_, Socketed<P>>) -> Finding<Socketed<P>> {

@@ -274,7 +274,7 @@ pub enum Note {
         node: NodeId,
         request: Request,
     },
-    /// Never emitted. Released scripts may name it.
+    /// Never emitted. Stored scripts may name it.
     TooManyKeys {
         key: Arc<str>,
         limit: usize,

@@ -69,14 +69,14 @@ const SETTLES: [(&str, bool); 2] = [("leader", false), ("hand", true)];
 
 /// A numeric parameter: its description (without the value), its field and its bounds.
 struct Entry {
-    card: ParamInfo,
+    info: ParamInfo,
     field: fn(&mut Params) -> &mut u32,
     bounds: (u32, u32),
 }
 
 fn entries() -> [Entry; 9] {
     let entry = |id, title, help, unit, field, bounds| Entry {
-        card: ParamInfo { id, title, help, unit, value: String::new(), choices: &[] },
+        info: ParamInfo { id, title, help, unit, value: String::new(), choices: &[] },
         field,
         bounds,
     };
@@ -147,12 +147,12 @@ fn entries() -> [Entry; 9] {
 }
 
 impl ParamSet for Params {
-    fn cards(&self) -> Vec<ParamInfo> {
+    fn infos(&self) -> Vec<ParamInfo> {
         let mut params = self.clone();
-        let card = |entry: Entry| {
+        let info = |entry: Entry| {
             let value = *(entry.field)(&mut params);
-            let value = if entry.card.unit == "ms" { write_duration_ms(value.into()) } else { value.to_string() };
-            ParamInfo { value, ..entry.card }
+            let value = if entry.info.unit == "ms" { write_duration_ms(value.into()) } else { value.to_string() };
+            ParamInfo { value, ..entry.info }
         };
         let settles = ParamInfo {
             id: "settles",
@@ -166,7 +166,7 @@ impl ParamSet for Params {
                 .into(),
             choices: &[SETTLES[0].0, SETTLES[1].0],
         };
-        entries().into_iter().map(card).chain([settles]).collect()
+        entries().into_iter().map(info).chain([settles]).collect()
     }
 
     fn set(&mut self, id: &str, value: &str) -> Result<(), ParamError> {
@@ -174,10 +174,10 @@ impl ParamSet for Params {
             self.settles_by_hand = read_choice("settles", value, &SETTLES)?;
             return Ok(());
         }
-        let entry = entries().into_iter().find(|entry| entry.card.id == id);
-        let Entry { card, field, bounds } = entry.ok_or_else(|| ParamError::Unknown(id.to_owned()))?;
-        let read = if card.unit == "ms" { read_time_ms } else { read_number };
-        *field(self) = read(card.id, value, bounds)?;
+        let entry = entries().into_iter().find(|entry| entry.info.id == id);
+        let Entry { info, field, bounds } = entry.ok_or_else(|| ParamError::Unknown(id.to_owned()))?;
+        let read = if info.unit == "ms" { read_time_ms } else { read_number };
+        *field(self) = read(info.id, value, bounds)?;
         Ok(())
     }
 }
@@ -189,8 +189,8 @@ mod tests {
     #[test]
     fn every_displayed_value_round_trips() {
         let mut params = Params::default();
-        for card in params.cards() {
-            params.set(card.id, &card.value).expect("a displayed value can be parsed");
+        for info in params.infos() {
+            params.set(info.id, &info.value).expect("a displayed value can be parsed");
         }
         assert_eq!(params, Params::default());
     }

@@ -50,14 +50,14 @@ pub struct Params {
     /// STEP: the tick interval, in milliseconds.
     pub step_ms: u32,
     /// The ping timeout, in tenths of a STEP.
-    pub patience_tenths: u32,
+    pub ping_timeout_tenths: u32,
     /// Which peer becomes host.
     pub host: HostPolicy,
 }
 
 impl Default for Params {
     fn default() -> Self {
-        Self { step_ms: 1_000, patience_tenths: 25, host: HostPolicy::Smallest }
+        Self { step_ms: 1_000, ping_timeout_tenths: 25, host: HostPolicy::Smallest }
     }
 }
 
@@ -69,12 +69,12 @@ impl Params {
 
     /// The ping timeout.
     pub fn ping_timeout(&self) -> Delay {
-        Delay::exactly(self.step_ms.saturating_mul(self.patience_tenths) / 10)
+        Delay::exactly(self.step_ms.saturating_mul(self.ping_timeout_tenths) / 10)
     }
 }
 
 impl ParamSet for Params {
-    fn cards(&self) -> Vec<ParamInfo> {
+    fn infos(&self) -> Vec<ParamInfo> {
         let policy = HostPolicy::ALL.iter().find(|(_, policy)| *policy == self.host);
         vec![
             ParamInfo {
@@ -90,7 +90,7 @@ impl ParamSet for Params {
                 title: "Ping timeout",
                 help: "How long a node may be silent, in tenths of a STEP: 25 means 2.5 STEPs.",
                 unit: "",
-                value: self.patience_tenths.to_string(),
+                value: self.ping_timeout_tenths.to_string(),
                 choices: &[],
             },
             ParamInfo {
@@ -109,7 +109,7 @@ impl ParamSet for Params {
             "step" => self.step_ms = read_time_ms("step", value, STEP_MS)?,
             "patience" => {
                 let tenths = value.parse().ok().filter(|tenths| (11..=1_000).contains(tenths));
-                self.patience_tenths = tenths.ok_or_else(|| ParamError::bad_value("patience", value, TENTHS))?;
+                self.ping_timeout_tenths = tenths.ok_or_else(|| ParamError::bad_value("patience", value, TENTHS))?;
             }
             "host" => self.host = read_choice("host", value, &HostPolicy::ALL)?,
             _ => return Err(ParamError::Unknown(id.to_owned())),
@@ -139,9 +139,9 @@ mod tests {
     #[test]
     fn every_displayed_value_and_choice_can_be_set() {
         let mut params = Params::default();
-        for card in params.cards() {
-            for value in card.choices.iter().copied().chain([&*card.value]) {
-                params.set(card.id, value).expect("a displayed value can be parsed");
+        for info in params.infos() {
+            for value in info.choices.iter().copied().chain([&*info.value]) {
+                params.set(info.id, value).expect("a displayed value can be parsed");
             }
         }
         assert_eq!(params, Params::default());

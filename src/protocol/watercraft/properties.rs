@@ -32,7 +32,7 @@ pub static PROPERTIES: &[Property<WaterCraft>] = &[
         title: "One host",
         help: "All nodes of a network that reach each other have the same host. Assumes that the host has a \
                direct link to each of them.",
-        demand: Requirement::Settles(&settle_ms),
+        demand: Requirement::Eventually(&settle_ms),
         check: &one_host,
     },
     Property {
@@ -40,14 +40,14 @@ pub static PROPERTIES: &[Property<WaterCraft>] = &[
         title: "Full tables",
         help: "Every node knows exactly the running nodes of its network that reach it. Nodes without a direct \
                link to the host, and that host, are exempt.",
-        demand: Requirement::Settles(&settle_ms),
+        demand: Requirement::Eventually(&settle_ms),
         check: &full_tables,
     },
     Property {
         id: "no_deaf_pair",
         title: "No deaf pair",
         help: "Two nodes that know each other use the same connection.",
-        demand: Requirement::Settles(&settle_ms),
+        demand: Requirement::Eventually(&settle_ms),
         check: &no_deaf_pair,
     },
     Property {
@@ -61,7 +61,7 @@ pub static PROPERTIES: &[Property<WaterCraft>] = &[
         id: "same_register",
         title: "The same register",
         help: "Every node that can reach its host has the same register as the host.",
-        demand: Requirement::Settles(&settle_ms),
+        demand: Requirement::Eventually(&settle_ms),
         check: &same_register,
     },
     Property {
@@ -201,10 +201,10 @@ pub fn settle_ms(params: &Params) -> u64 {
 /// A member that is cut off tries the nodes that outrank it one by one, and leaves each at the first tick after its ping
 /// timeout. Redialling goes on meanwhile, so only the time beyond the longest backoff is added.
 pub fn size_allowance_ms(params: &Params, property: usize, nodes: usize) -> u64 {
-    if !matches!(PROPERTIES[property].demand, Requirement::Settles(_)) {
+    if !matches!(PROPERTIES[property].demand, Requirement::Eventually(_)) {
         return 0;
     }
-    let steps_per_host = u64::from(params.patience_tenths) / 10 + 1;
+    let steps_per_host = u64::from(params.ping_timeout_tenths) / 10 + 1;
     let steps = steps_per_host * nodes.saturating_sub(1) as u64;
     steps.saturating_sub(BACKOFF_STEPS_MAX) * u64::from(params.step_ms)
 }

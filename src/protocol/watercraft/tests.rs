@@ -439,7 +439,7 @@ fn context(rules: u64, policy: usize, contact: Option<NodeId>) -> Context<WaterC
         Params::default(),
     );
     ctx.contact = contact;
-    for place in 0..Rules::cards().len() {
+    for place in 0..Rules::infos().len() {
         ctx.rules.switch(place, rules & (1 << place) == 0);
     }
     let policies = [HostPolicy::Smallest, HostPolicy::Oldest, HostPolicy::Largest, HostPolicy::KeepFirst];

@@ -76,7 +76,7 @@ impl<M: Clone + Hash> Network<M> {
     /// Fails a connection attempt at one end: after the latency if it was refused, or the dial timeout if it was lost.
     pub(super) fn refuse(&mut self, posting: Posting, (from, to): (NodeId, NodeId), over: Connection, cause: Cause) {
         let wait_ms = match cause {
-            Cause::Cut | Cause::ByHand | Cause::Trapped | Cause::Chance => self.options_on((to, from)).dial_timeout_ms,
+            Cause::Cut | Cause::ByHand | Cause::Trapped | Cause::Random => self.options_on((to, from)).dial_timeout_ms,
             _ => self.options_on((from, to)).latency_ms,
         };
         let due_ms = posting.now_ms.saturating_add(wait_ms);

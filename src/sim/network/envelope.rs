@@ -81,7 +81,7 @@ pub enum Cause {
     #[error("the connection is not open yet")]
     NotOpen,
     #[error("lost by chance")]
-    Chance,
+    Random,
     #[error("you dropped it")]
     ByHand,
     #[error("such messages are dropped")]

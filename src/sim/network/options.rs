@@ -65,7 +65,7 @@ const DURATION: &str = "expected a duration of up to 10min, like 20ms or 1.5s";
 const SHARE: &str = "expected a percentage from 0% to 100%, like 2% or 0.5%";
 
 impl ParamSet for Options {
-    fn cards(&self) -> Vec<ParamInfo> {
+    fn infos(&self) -> Vec<ParamInfo> {
         let delay = |id, title, help, value| ParamInfo {
             id,
             title,
@@ -103,11 +103,11 @@ impl ParamSet for Options {
     }
 
     fn set(&mut self, id: &str, value: &str) -> Result<(), ParamError> {
-        let card = self.cards().into_iter().find(|card| card.id == id);
-        let Some(card) = card else { return Err(ParamError::Unknown(id.to_owned())) };
-        let expected = if card.unit == "%" { SHARE } else { DURATION };
-        let bad = || ParamError::BadValue { id: card.id, value: value.to_owned(), expected: expected.to_owned() };
-        if card.unit == "%" {
+        let info = self.infos().into_iter().find(|info| info.id == id);
+        let Some(info) = info else { return Err(ParamError::Unknown(id.to_owned())) };
+        let expected = if info.unit == "%" { SHARE } else { DURATION };
+        let bad = || ParamError::BadValue { id: info.id, value: value.to_owned(), expected: expected.to_owned() };
+        if info.unit == "%" {
             let share = read_share(value).ok_or_else(bad)?;
             match id {
                 "loss" => self.loss = share,
@@ -165,10 +165,10 @@ mod tests {
     #[test]
     fn option_values_round_trip() {
         let mut options = Options { loss: 20_000, reordering: 500, jitter_ms: 5, ..Options::default() };
-        let cards = options.cards();
+        let infos = options.infos();
         let before = options.clone();
-        for card in cards {
-            options.set(card.id, &card.value).expect("a formatted value can be parsed");
+        for info in infos {
+            options.set(info.id, &info.value).expect("a formatted value can be parsed");
         }
         assert_eq!(options, before);
     }

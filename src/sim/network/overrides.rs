@@ -18,9 +18,9 @@ impl LinkOverrides {
     /// The same as for [`Options::set`].
     pub fn set(&mut self, id: &str, value: &str) -> Result<(), ParamError> {
         self.options.set(id, value)?;
-        let cards = self.options.cards();
-        let is_own = |card: &&str| *card == id || self.settings.iter().any(|(own, _)| own == card);
-        let own = cards.iter().filter(|card| is_own(&card.id)).map(|card| (card.id, card.value.clone()));
+        let infos = self.options.infos();
+        let is_own = |info: &&str| *info == id || self.settings.iter().any(|(own, _)| own == info);
+        let own = infos.iter().filter(|info| is_own(&info.id)).map(|info| (info.id, info.value.clone()));
         self.settings = own.collect();
         Ok(())
     }
@@ -68,8 +68,8 @@ mod tests {
             reordering: 7,
         };
         let mut own = LinkOverrides::default();
-        for card in other.cards() {
-            own.set(card.id, &card.value).expect("a formatted value can be parsed");
+        for info in other.infos() {
+            own.set(info.id, &info.value).expect("a formatted value can be parsed");
         }
         assert_eq!(own.over(&Options::default()), other);
     }

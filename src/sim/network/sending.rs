@@ -20,7 +20,7 @@ impl<M: Clone + Hash> Network<M> {
         } else if !self.is_up(from, to) {
             Some(Cause::Cut)
         } else if rng.happens(options.loss) {
-            Some(Cause::Chance)
+            Some(Cause::Random)
         } else {
             None
         };

@@ -10,7 +10,7 @@ pub use crate::world::{Chaos, Faults, Weights, next_repair};
 pub struct Upcoming<P: Model> {
     /// When it is due, in virtual milliseconds.
     pub due_ms: u64,
-    /// [`Action::Deliver`], [`Action::Fire`], [`Action::Flush`] or [`Action::Befall`].
+    /// [`Action::Deliver`], [`Action::Fire`], [`Action::Flush`] or [`Action::InjectNext`].
     pub action: Action<P>,
 }
 
@@ -39,7 +39,7 @@ pub fn upcoming<P: Model>(world: &World<P>) -> impl Iterator<Item = Upcoming<P>>
         } else if first == flush {
             flushes.next().map(|(due_ms, _, node)| Upcoming { due_ms, action: Action::Flush { node } })
         } else {
-            fault.take().map(|(due_ms, _)| Upcoming { due_ms, action: Action::Befall })
+            fault.take().map(|(due_ms, _)| Upcoming { due_ms, action: Action::InjectNext })
         }
     })
 }

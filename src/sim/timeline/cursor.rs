@@ -116,19 +116,19 @@ impl<P: Model> Cursor<P> {
         self.observed.log = is_kept.then(Vec::new);
     }
 
-    /// What the observer was told of the step that led to this frame.
+    /// What the observer received for the step that led to this frame.
     pub fn observations(&self) -> &[LoggedObservation<P>] {
         self.observed.log.as_deref().unwrap_or_default()
     }
 
     /// The status of each property at this frame, in the protocol's order.
-    pub fn standings(&self) -> &[PropertyStatus<P>] {
-        &self.observed.standings
+    pub fn statuses(&self) -> &[PropertyStatus<P>] {
+        &self.observed.statuses
     }
 
     /// Each property with its status at this frame.
     pub fn properties(&self) -> impl Iterator<Item = (PropertyInfo, &PropertyStatus<P>)> {
-        P::properties(self.world().rules()).zip(self.standings())
+        P::properties(self.world().rules()).zip(self.statuses())
     }
 
     /// The step that led to this frame; `None` at frame 0.

@@ -72,8 +72,8 @@ impl<P: Model> Timeline<P> {
     }
 
     /// The status of each property at this frame, in the protocol's order.
-    pub fn standings(&self) -> &[PropertyStatus<P>] {
-        &self.here.observed.standings
+    pub fn statuses(&self) -> &[PropertyStatus<P>] {
+        &self.here.observed.statuses
     }
 
     /// The step that led to this frame; `None` at frame 0.

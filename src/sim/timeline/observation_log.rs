@@ -1,4 +1,4 @@
-//! Keeps what an observer is told, so that it can be told again with parts left out.
+//! Records what an observer receives, so that it can be replayed with parts left out.
 
 use crate::model::Model;
 use crate::node::{Answer, NodeId, Observation};
@@ -14,7 +14,7 @@ pub enum LoggedObservation<P: Model> {
 }
 
 impl<P: Model> LoggedObservation<P> {
-    /// Tells an observer of it.
+    /// Passes it to an observer.
     pub fn replay(&self, seen: &mut P::Observer) {
         let observation = match self {
             Self::Asked { node, request } => Observation::Asked { node: *node, request },
@@ -26,7 +26,7 @@ impl<P: Model> LoggedObservation<P> {
     }
 }
 
-/// Tells the observer of an event, and adds it to the log if there is one.
+/// Passes an event to the observer, and adds it to the log if there is one.
 #[inline]
 pub(super) fn report<P: Model>(
     seen: &mut P::Observer,

@@ -84,9 +84,9 @@ pub(super) struct ObservedWorld<P: Model> {
     /// The number of the script's planned actions that are done.
     pub planned_done: usize,
     pub seen: P::Observer,
-    /// What the observer was told of the latest step, if that is being kept.
+    /// What the observer received for the latest step, if that is being kept.
     pub log: Option<Vec<LoggedObservation<P>>>,
-    pub standings: Vec<PropertyStatus<P>>,
+    pub statuses: Vec<PropertyStatus<P>>,
     /// The cached connected components, valid until the next external action.
     groups: Option<Groups>,
     /// The states that the observer has not seen yet, oldest first, each with the number of flushes that it waits for.
@@ -105,7 +105,7 @@ impl<P: Model> ObservedWorld<P> {
         };
         Self {
             seen: P::new_observer(world.rules()),
-            standings: P::properties(world.rules()).map(holds).collect(),
+            statuses: P::properties(world.rules()).map(holds).collect(),
             world,
             log: None,
             planned_done: 0,
@@ -124,35 +124,35 @@ impl<P: Model> ObservedWorld<P> {
         if has_released || step.needs_check() {
             self.check_properties(step.frame, step.node.filter(|_| !step.is_from_outside()));
         }
-        let disturbed_ms = self.world.disturbed_ms();
+        let last_intervention_ms = self.world.last_intervention_ms();
         let (mut turns, mut next) = (Turns::default(), 0);
-        for standing in &mut self.standings {
-            let (index, was_broken) = (next, standing.is_broken);
+        for status in &mut self.statuses {
+            let (index, was_broken) = (next, status.is_broken);
             next += 1;
-            if standing.failing_since_ms.is_none() && !was_broken && !standing.is_brief {
+            if status.failing_since_ms.is_none() && !was_broken && !status.is_brief {
                 continue;
             }
             let Some(property) = P::properties(self.world.rules()).nth(index) else { break };
-            if standing.since_frame == step.frame {
-                standing.slowness_ms = self.world.slowness_ms();
+            if status.since_frame == step.frame {
+                status.slowness_ms = self.world.slowness_ms();
             } else if step.is_from_outside() {
-                standing.slowness_ms = standing.slowness_ms.max(self.world.slowness_ms());
+                status.slowness_ms = status.slowness_ms.max(self.world.slowness_ms());
             }
             let ends_ms = |since_ms: u64| since_ms.saturating_add(self.world.declared_timeout_ms(index));
-            (standing.is_broken, standing.is_brief) = match (standing.failing_since_ms, property.kind) {
+            (status.is_broken, status.is_brief) = match (status.failing_since_ms, property.kind) {
                 (None, _) => (false, false),
                 (Some(_), PropertyKind::Safety) => (true, false),
                 (Some(since_ms), PropertyKind::Availability) => (false, step.at_ms < ends_ms(since_ms)),
                 (Some(since_ms), PropertyKind::Liveness) => {
-                    let begins_ms = since_ms.max(disturbed_ms) + standing.slowness_ms;
+                    let begins_ms = since_ms.max(last_intervention_ms) + status.slowness_ms;
                     // An idle cluster retries nothing, and has no later step at which the deadline could expire.
-                    let is_given_up = awaited(&standing.finding).is_some()
+                    let is_given_up = awaited(&status.finding).is_some()
                         && (was_broken || self.world.is_idle())
                         && step.at_ms > begins_ms.saturating_add(self.world.shortest_timeout_ms(index));
                     (is_given_up || step.at_ms > ends_ms(begins_ms), false)
                 }
             };
-            if standing.is_broken != was_broken {
+            if status.is_broken != was_broken {
                 if was_broken { &mut turns.restored } else { &mut turns.violated }.get_or_insert(index);
             }
         }
@@ -205,8 +205,8 @@ impl<P: Model> ObservedWorld<P> {
     /// Rechecks all properties. `changed` is the only node that has changed since the last check, if known.
     fn check_properties(&mut self, frame: u64, changed: Option<NodeId>) {
         let world = &self.world;
-        let take = |standing: &mut PropertyStatus<P>| std::mem::replace(&mut standing.finding, Finding::Holds);
-        let before: Vec<Finding<P>> = self.standings.iter_mut().map(take).collect();
+        let take = |status: &mut PropertyStatus<P>| std::mem::replace(&mut status.finding, Finding::Holds);
+        let before: Vec<Finding<P>> = self.statuses.iter_mut().map(take).collect();
         let is_running: Vec<bool> = world.machines().map(|(_, machine)| machine.status() == Status::Running).collect();
         let is_running = |node: NodeId| is_running.get(node.index()).is_some_and(|is_running| *is_running);
         let reaches = |from: NodeId, to: NodeId| is_running(from) && is_running(to) && world.network().is_up(from, to);
@@ -224,19 +224,19 @@ impl<P: Model> ObservedWorld<P> {
         let (findings, groups) = P::check(cluster, changed.map(|node| (node, &before[..])), &|_| true);
         self.groups = groups;
         let found = findings.into_iter().zip(&before).zip(P::properties(world.rules()));
-        for (standing, ((finding, before), property)) in self.standings.iter_mut().zip(found) {
-            standing.finding = finding;
-            if !matches!(standing.finding, Finding::Broken { .. }) {
-                standing.failing_since_ms = None;
-            } else if standing.failing_since_ms.is_none()
-                || (property.kind == PropertyKind::Availability && why(before) != why(&standing.finding))
-                || awaited(before) != awaited(&standing.finding)
+        for (status, ((finding, before), property)) in self.statuses.iter_mut().zip(found) {
+            status.finding = finding;
+            if !matches!(status.finding, Finding::Broken { .. }) {
+                status.failing_since_ms = None;
+            } else if status.failing_since_ms.is_none()
+                || (property.kind == PropertyKind::Availability && why(before) != why(&status.finding))
+                || awaited(before) != awaited(&status.finding)
             {
                 // A different reason indicates progress, so the timeout restarts.
-                standing.failing_since_ms = Some(world.now_ms());
+                status.failing_since_ms = Some(world.now_ms());
             }
-            if discriminant(before) != discriminant(&standing.finding) {
-                standing.since_frame = frame;
+            if discriminant(before) != discriminant(&status.finding) {
+                status.since_frame = frame;
             }
         }
     }
@@ -253,7 +253,7 @@ impl<P: Model> ObservedWorld<P> {
             (_, Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. }) => {
                 is_manual.then_some(KeyKind::Action)
             }
-            (_, Action::Befall | Action::Skip { .. } | Action::Follow { .. }) => None,
+            (_, Action::InjectNext | Action::Skip { .. } | Action::Follow { .. }) => None,
             _ => Some(KeyKind::Action),
         };
         if outside.is_some() {

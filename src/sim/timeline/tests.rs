@@ -37,7 +37,7 @@ fn played(until_ms: u64) -> Timeline<Toy> {
 
 fn look(timeline: &Timeline<Toy>) -> (u64, u64, bool, Option<u64>) {
     let world = timeline.world();
-    let is_broken = timeline.standings()[0].is_broken;
+    let is_broken = timeline.statuses()[0].is_broken;
     (world.fingerprint(), world.now_ms(), is_broken, timeline.step().map(|step| step.frame))
 }
 
@@ -187,9 +187,9 @@ fn liveness_timeout_is_a_violation_and_a_key_frame() {
     assert!(broken.at_ms > crashed_ms + 1_000);
     let frame = broken.frame;
     timeline.seek(frame - 1);
-    assert!(!timeline.standings()[0].is_broken);
+    assert!(!timeline.statuses()[0].is_broken);
     timeline.seek(frame);
-    assert!(timeline.standings()[0].is_broken);
+    assert!(timeline.statuses()[0].is_broken);
 }
 
 #[test]

@@ -181,7 +181,7 @@ pub enum Action<P: Model> {
     Merge,
     /// Switches a rule on or off.
     Switch {
-        /// The rule's index in [`RuleSet::cards`](crate::node::RuleSet::cards).
+        /// The rule's index in [`RuleSet::infos`](crate::node::RuleSet::infos).
         rule: usize,
         /// The new state.
         on: bool,
@@ -238,7 +238,7 @@ pub enum Action<P: Model> {
     /// Stops injecting random faults, without healing the active ones.
     Calm,
     /// The next random fault or repeated request happens, whichever is due first.
-    Befall,
+    InjectNext,
     /// A client starts to send a request periodically.
     Repeat {
         /// The request and its period.
@@ -317,7 +317,7 @@ impl<P: Model> Action<P> {
             | Self::Network { .. }
             | Self::Settings { .. }
             | Self::Follow { .. }
-            | Self::Befall
+            | Self::InjectNext
             | Self::Repeat { .. }
             | Self::Cancel { .. }
             | Self::Skip { .. } => return None,

@@ -92,7 +92,7 @@ impl<P: Model> World<P> {
             if is_envelope && crash_after == Some(sent) {
                 self.cut_short_state = self.machine_mut(node).state.clone();
                 self.stop(node, Status::Crashed);
-                self.disturbed_ms = self.now_ms;
+                self.last_intervention_ms = self.now_ms;
                 step.is_cut_short = true;
                 return;
             }

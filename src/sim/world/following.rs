@@ -203,7 +203,7 @@ impl<P: Model> World<P> {
         effects
     }
 
-    /// A recording tells the fate of every protocol message, but of a control message only if it had an effect. This
+    /// A recording has the fate of every protocol message, but of a control message only if it had an effect. This
     /// loses those that are overdue and cannot arrive.
     pub(super) fn lose_stale_controls(&mut self, step: &mut Step<P>) {
         /// How late a real packet may be handled.

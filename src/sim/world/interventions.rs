@@ -111,7 +111,7 @@ impl<P: Model> World<P> {
             | Action::Cancel { .. }
             | Action::Skip { .. }
             | Action::Stall { .. }
-            | Action::Befall => {}
+            | Action::InjectNext => {}
         }
         None
     }
@@ -146,16 +146,16 @@ impl<P: Model> World<P> {
         }
     }
 
-    /// The next repeated request or random fault; [`Action::Befall`] for a fault that finds no target.
+    /// The next repeated request or random fault; [`Action::InjectNext`] for a fault that finds no target.
     pub(super) fn next_injected_action(&mut self) -> Action<P> {
         if let Some(index) = self.due_repeat() {
             return self.take_request(index);
         }
-        let Some(mut injector) = self.injector.take() else { return Action::Befall };
+        let Some(mut injector) = self.injector.take() else { return Action::InjectNext };
         injector.number = self.network.number();
         let what = injector.next(self, self.now_ms);
         self.injector = Some(injector);
-        what.filter(|what| self.check(what).is_ok()).unwrap_or(Action::Befall)
+        what.filter(|what| self.check(what).is_ok()).unwrap_or(Action::InjectNext)
     }
 
     pub(super) fn stop(&mut self, node: NodeId, status: Status) {

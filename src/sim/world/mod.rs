@@ -73,7 +73,7 @@ pub struct World<P: Model> {
     now_ms: u64,
     frame: u64,
     /// The time of the last external action.
-    disturbed_ms: u64,
+    last_intervention_ms: u64,
     pub(crate) rng: SimRng,
     /// The seed, if the protocol reads the clock.
     clock_seed: Option<u64>,
@@ -133,7 +133,7 @@ impl<P: Model> Step<P> {
         Self {
             frame: 0,
             at_ms: 0,
-            action: Action::Befall,
+            action: Action::InjectNext,
             envelope: None,
             node: None,
             event: None,
@@ -223,7 +223,7 @@ impl<P: Model> World<P> {
         Self {
             now_ms: 0,
             frame: 0,
-            disturbed_ms: 0,
+            last_intervention_ms: 0,
             rng: SimRng::new(beginning.seed),
             clock_seed: (P::reads_clock(&beginning.rules) || model.has_local_clock).then_some(beginning.seed),
             horizon_ms: u64::MAX,
@@ -253,8 +253,8 @@ impl<P: Model> World<P> {
     }
 
     /// The time of the last external action, such as a fault, a join or a rule switch.
-    pub fn disturbed_ms(&self) -> u64 {
-        self.disturbed_ms
+    pub fn last_intervention_ms(&self) -> u64 {
+        self.last_intervention_ms
     }
 
     /// The names of all nodes.
@@ -343,7 +343,7 @@ impl<P: Model> World<P> {
             && let Some(due) = self.next_fault()
             && due < first
         {
-            (first, action) = (due, Action::Befall);
+            (first, action) = (due, Action::InjectNext);
         }
         let simulated = if first == NEVER { None } else { Some((first.0, action)) };
         if self.following.is_some() { self.first_recorded(simulated) } else { simulated }
@@ -435,7 +435,7 @@ impl<P: Model> World<P> {
         }
         self.now_ms = self.now_ms.max(at_ms);
         self.frame += 1;
-        if matches!(action, Action::Befall) {
+        if matches!(action, Action::InjectNext) {
             action = self.next_injected_action();
         }
         step.reset(self.frame, self.now_ms, &action);
@@ -465,7 +465,7 @@ impl<P: Model> World<P> {
             }
             Action::Skip { .. } => None,
             other => {
-                self.disturbed_ms = self.now_ms;
+                self.last_intervention_ms = self.now_ms;
                 let node = self.apply_external(other, step)?;
                 step.node = Some(node);
                 return Some((node, NodeInput::Start { disk: self.machine_mut(node).disk.clone() }));

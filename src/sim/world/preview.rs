@@ -24,7 +24,7 @@ impl<P: Model> World<P> {
         }
     }
 
-    /// The action that [`Action::Befall`] would resolve to at `at_ms`; `None` if the fault finds no target.
+    /// The action that [`Action::InjectNext`] would resolve to at `at_ms`; `None` if the fault finds no target.
     pub fn preview_fault(&self, at_ms: u64) -> Option<Action<P>> {
         if let Some(index) = self.due_repeat() {
             return Some(self.next_request(index));

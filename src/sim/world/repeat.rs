@@ -1,7 +1,7 @@
 //! Client workloads: requests that the world sends periodically.
 //!
 //! They are part of the world, like random faults, so checkpoints, branches and replays carry them. Each request is an
-//! [`Action::Befall`] in the schedule, and gets its target only when it is due.
+//! [`Action::InjectNext`] in the schedule, and gets its target only when it is due.
 
 use std::sync::Arc;
 
@@ -85,7 +85,7 @@ impl<P: Model> World<P> {
         });
     }
 
-    /// The index of the workload that the next [`Action::Befall`] belongs to; `None` if a random fault comes first.
+    /// The index of the workload that the next [`Action::InjectNext`] belongs to; `None` if a random fault comes first.
     pub(super) fn due_repeat(&self) -> Option<usize> {
         let next = self.next_fault()?;
         self.repeats.iter().position(|repeating| repeating.due == next)

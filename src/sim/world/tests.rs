@@ -80,8 +80,8 @@ fn crash_disconnects_peers_and_keeps_the_disk() {
     let mut world = pair(Options::default());
     run(&mut world, 1_000);
     world.apply(1_000, Action::Crash { node: A, cause: CrashCause::Ordered }).expect("it runs");
-    let told_ms = run(&mut world, 2_000).iter().find(|step| step.event_is_disconnect()).map(|step| step.at_ms);
-    assert_eq!(told_ms, Some(1_020));
+    let notified_ms = run(&mut world, 2_000).iter().find(|step| step.event_is_disconnect()).map(|step| step.at_ms);
+    assert_eq!(notified_ms, Some(1_020));
     act(&mut world, Action::Restart { node: A });
     assert_eq!(world.machine(A).map(|machine| machine.disk().0), Some(2));
     assert_eq!(state(&world, A).count, 0);
@@ -162,7 +162,7 @@ fn envelopes_of_a_link_arrive_in_order_unless_reordering_is_on() {
 fn loss_and_duplication_happen_as_often_as_they_are_set() {
     let mut world = pair(Options { loss: 500_000, duplication: 1_000_000, ..Options::default() });
     let steps = run(&mut world, 60_000);
-    let lost = steps.iter().flat_map(|step| &step.lost).filter(|(_, cause)| *cause == Cause::Chance).count();
+    let lost = steps.iter().flat_map(|step| &step.lost).filter(|(_, cause)| *cause == Cause::Random).count();
     let received = steps.iter().filter(|step| matches!(step.event, Some(Event::Message { .. }))).count();
     let sent = lost + received / 2;
     assert!(received.is_multiple_of(2) && sent > 500);
@@ -301,20 +301,20 @@ fn half_open_connection_is_reset_on_send() {
 }
 
 #[test]
-fn only_external_actions_update_disturbed_ms() {
+fn only_external_actions_update_last_intervention_ms() {
     let mut world = pair(Options::default());
     run(&mut world, 1_000);
-    assert_eq!(world.disturbed_ms(), 0, "two nodes started then");
+    assert_eq!(world.last_intervention_ms(), 0, "two nodes started then");
     world.apply(1_001, Action::Request { node: A, request: B }).expect("it runs");
     run(&mut world, 1_500);
-    assert_eq!(world.disturbed_ms(), 0);
+    assert_eq!(world.last_intervention_ms(), 0);
     world.apply(1_501, Action::Cut { links: vec![(A, B)] }).expect("both exist");
     run(&mut world, 2_000);
-    assert_eq!(world.disturbed_ms(), 1_501);
+    assert_eq!(world.last_intervention_ms(), 1_501);
     // A mid-step crash counts from when it happens, not from when it was requested.
     world.apply(2_001, Action::CrashAfter { node: B, envelopes: 0 }).expect("it runs");
     let crash = run(&mut world, 4_000).into_iter().find(|step| step.is_cut_short).expect("the node sends a message");
-    assert!(crash.at_ms > 2_001 && world.disturbed_ms() == crash.at_ms);
+    assert!(crash.at_ms > 2_001 && world.last_intervention_ms() == crash.at_ms);
 }
 
 impl Step<Toy> {

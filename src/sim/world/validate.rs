@@ -163,7 +163,7 @@ impl<P: Model> World<P> {
                 }
             }
             Action::Calm => self.injector.as_ref().map_or(Err(ActionError::IsCalm), |_| Ok(())),
-            Action::Befall => self.next_fault().map_or(Err(ActionError::IsCalm), |_| Ok(())),
+            Action::InjectNext => self.next_fault().map_or(Err(ActionError::IsCalm), |_| Ok(())),
             Action::Repeat { repeat } if repeat.every_ms == 0 || repeat.count() == 0 => Err(ActionError::BadPeriod),
             Action::Repeat { .. } if self.repeats.len() >= REPEATS_MAX => Err(ActionError::TooManyRepeats),
             Action::Cancel { only } if !self.repeats().any(|repeat| repeat.matches(only.as_ref())) => {

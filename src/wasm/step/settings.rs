@@ -37,7 +37,7 @@ pub fn context<P: Protocol>(config: &Config, plugin: PluginInfo<'_>) -> Result<C
     for (id, is_on) in &config.rules {
         ctx.rules.switch(ctx.rules.gap().slot(position("rule", id, &rule_ids)?), *is_on);
     }
-    let param_ids: Vec<&str> = ctx.params.cards().iter().map(|param| param.id).collect();
+    let param_ids: Vec<&str> = ctx.params.infos().iter().map(|param| param.id).collect();
     for (id, value) in &config.params {
         position("parameter", id, &param_ids)?;
         ctx.params.set(id, value).map_err(|error| error.to_string())?;
@@ -58,14 +58,14 @@ pub fn script_lines<P: Protocol>(ctx: &Context<P>, plugin: PluginInfo<'_>) -> St
             lines += rule.id;
         }
     }
-    for (index, param) in ctx.params.cards().iter().enumerate() {
+    for (index, param) in ctx.params.infos().iter().enumerate() {
         lines += &format!("{} {}={}", if index == 0 { "\nparams" } else { "" }, param.id, param.value);
     }
     lines
 }
 
 fn rules<P: Protocol>(plugin: PluginInfo<'_>) -> &'static [RuleInfo] {
-    plugin.map_or(P::Rules::cards(), |info| info.rules)
+    plugin.map_or(P::Rules::infos(), |info| info.rules)
 }
 
 pub fn member(roster: &Roster, name: &str) -> Result<NodeId, String> {

@@ -75,7 +75,7 @@ fn evaluation_matches_the_naive_reference() {
         let frames = Frames::of(played.timeline);
         for (expectation, found) in scenario.expectations.iter().zip(&played.outcome.expectations) {
             let plain = if frames.is_met(expectation) { "holds" } else { "broken" };
-            assert_eq!(found.standing, plain, "{}: {}", found.text, found.words);
+            assert_eq!(found.status, plain, "{}: {}", found.text, found.words);
         }
     }
 }
@@ -235,7 +235,7 @@ impl Written {
             asked,
             answers: replies.map(|(request, answer)| (asks(request), answer.clone())).collect(),
             nodes: world.machines().filter_map(node).collect(),
-            properties: timeline.standings().iter().map(|standing| standing.finding == Finding::Holds).collect(),
+            properties: timeline.statuses().iter().map(|status| status.finding == Finding::Holds).collect(),
             sent: sent.collect(),
         }
     }
@@ -271,7 +271,7 @@ fn check(expectation: &str, expect: Expect) {
     let scenario = read(&script_with(&[expectation.to_owned()])).expect("it reads");
     let outcome = play::<WaterCraft>(&scenario, 42).expect("the script runs").outcome;
     let found = &outcome.expectations[0];
-    expect.assert_eq(&format!("{}: {}\n", found.standing, found.words));
+    expect.assert_eq(&format!("{}: {}\n", found.status, found.words));
 }
 
 #[test]
@@ -374,19 +374,19 @@ fn a_run_that_continues_past_its_end_is_undecided_again() {
         followed.seek(frame);
         judge.see(followed.here());
     }
-    assert_eq!(judge.outcome().standing, "open");
+    assert_eq!(judge.outcome().status, "open");
     judge.close(followed.here());
-    assert_eq!(judge.outcome().standing, "broken");
+    assert_eq!(judge.outcome().status, "broken");
     followed.seek(middle + 1);
     judge.see(followed.here());
-    assert_eq!(judge.outcome().standing, "open");
+    assert_eq!(judge.outcome().status, "open");
 }
 
 /// The final status of each expectation of a script.
 fn statuses(script: &str) -> Vec<&'static str> {
     let scenario = read(script).expect("it reads");
     let outcome = play::<Erased>(&scenario, 42).expect("the script runs").outcome;
-    outcome.expectations.iter().map(|expected| expected.standing).collect()
+    outcome.expectations.iter().map(|expected| expected.status).collect()
 }
 
 #[test]
@@ -420,8 +420,8 @@ fn progress(script: &str, at_ms: [u64; 3]) -> [&'static str; 3] {
     let mut timeline = play::<Erased>(&scenario, 1).expect("the script runs").timeline;
     at_ms.map(|at_ms| {
         timeline.seek(timeline.frame_at(at_ms));
-        let all = properties(timeline.world(), timeline.standings());
-        all.iter().find(|one| one.id == "progress").expect("the property exists").standing
+        let all = properties(timeline.world(), timeline.statuses());
+        all.iter().find(|one| one.id == "progress").expect("the property exists").status
     })
 }
 

@@ -10,22 +10,22 @@ use consensus_lab_sim::world::{Action, Chaos};
 const SEEDS: u64 = 3;
 
 /// The lines that choose a protocol and its transport.
-fn head(card: &consensus_lab_api::module::ProtocolSummary) -> String {
-    let transport = match card.module.transport {
+fn head(summary: &consensus_lab_api::module::ProtocolSummary) -> String {
+    let transport = match summary.module.transport {
         protocol::Transport::Direct => String::new(),
         other => format!("transport {}\n", other.word()),
     };
-    format!("protocol {}\n{transport}", card.module.protocol)
+    format!("protocol {}\n{transport}", summary.module.protocol)
 }
 
 /// Faults of every kind, for ten seconds.
-fn script(card: &consensus_lab_api::module::ProtocolSummary, seed: u64) -> String {
+fn script(summary: &consensus_lab_api::module::ProtocolSummary, seed: u64) -> String {
     let all = Chaos::words().into_iter().filter(|word| !["every", "aim", "down", "by", "buggify"].contains(word));
     let weights: Vec<String> = all.map(|word| format!("{word}=2")).collect();
     format!(
         "{}nodes a b c d\nseed {seed}\nat 3s disk latency=15ms\n\
          at 3s chaos seed={seed} {} every=300ms buggify=25% for 8s\nrun 15s\n",
-        head(card),
+        head(summary),
         weights.join(" ")
     )
 }
@@ -67,7 +67,7 @@ fn kinds(timeline: &Timeline<Erased>) -> Vec<String> {
     let mut cursor = timeline.clone();
     let mut kinds = Vec::new();
     for frame in 1..=timeline.branch().last() {
-        if !matches!(timeline.entry(frame).map(|entry| &entry.action), Some(Action::Befall)) {
+        if !matches!(timeline.entry(frame).map(|entry| &entry.action), Some(Action::InjectNext)) {
             continue;
         }
         cursor.seek(frame);
@@ -82,17 +82,18 @@ fn kinds(timeline: &Timeline<Erased>) -> Vec<String> {
 
 #[test]
 fn a_run_with_every_kind_of_fault_replays_from_its_script_for_every_protocol() {
-    for card in crate::built_in::cards() {
+    for summary in crate::built_in::summaries() {
         for seed in 1..=SEEDS {
-            let scenario = read(&script(&card, seed)).unwrap_or_else(|error| panic!("{}: {error}", card.module.key));
+            let scenario =
+                read(&script(&summary, seed)).unwrap_or_else(|error| panic!("{}: {error}", summary.module.key));
             assert_replays(&scenario);
         }
     }
 }
 
 /// The nodes and messages in each frame of a fault-free run with the given buggify probability.
-fn calm_run(card: &consensus_lab_api::module::ProtocolSummary, share: &str) -> Vec<u64> {
-    let asks = match card.module.protocol {
+fn calm_run(summary: &consensus_lab_api::module::ProtocolSummary, share: &str) -> Vec<u64> {
+    let asks = match summary.module.protocol {
         "raft" => "write x=1 to a",
         "watercraft" => "set x 1 at a",
         "itchain" => "tx mint m 1 to a",
@@ -101,13 +102,13 @@ fn calm_run(card: &consensus_lab_api::module::ProtocolSummary, share: &str) -> V
     let asks: String = (20..40).map(|at| format!("at {at}s {asks}\n").repeat(4)).collect();
     let script = format!(
         "{}nodes a b c d\nseed 1\nat 1s chaos seed=3 crash=0 buggify={share} for 50s\n{asks}run 60s\n",
-        head(card)
+        head(summary)
     );
     let scenario = read(&script).expect("it reads");
     let properties = &scenario.info().expect("the protocol exists").properties;
     let timeline = play::<Erased>(&scenario, 1).expect("the script runs").timeline;
-    let broken = timeline.standings().iter().zip(properties).find(|(standing, _)| standing.is_broken);
-    assert!(broken.is_none(), "{}, {share}: {}", card.module.key, broken.map_or("", |(_, property)| property.id));
+    let broken = timeline.statuses().iter().zip(properties).find(|(status, _)| status.is_broken);
+    assert!(broken.is_none(), "{}, {share}: {}", summary.module.key, broken.map_or("", |(_, property)| property.id));
     let mut cursor = timeline.clone();
     let print = |frame| {
         cursor.seek(frame);
@@ -118,9 +119,9 @@ fn calm_run(card: &consensus_lab_api::module::ProtocolSummary, share: &str) -> V
 
 #[test]
 fn buggify_branches_are_taken_on_request_and_violate_nothing() {
-    for card in crate::built_in::cards() {
-        let [usual, rare] = ["0%", "50%"].map(|share| calm_run(&card, share));
-        assert!(usual != rare, "{}: no buggify branch was taken", card.module.key);
+    for summary in crate::built_in::summaries() {
+        let [usual, rare] = ["0%", "50%"].map(|share| calm_run(&summary, share));
+        assert!(usual != rare, "{}: no buggify branch was taken", summary.module.key);
     }
 }
 

@@ -63,7 +63,7 @@ fn one_workload_or_all_can_be_cancelled() {
 #[test]
 fn a_workload_is_not_a_fault() {
     let timeline = played(&format!("{HEAD}at 1s every 1s read x at candidate\nat 1s every 1s read x at a"));
-    assert_eq!(timeline.world().disturbed_ms(), 0);
+    assert_eq!(timeline.world().last_intervention_ms(), 0);
 }
 
 #[test]

@@ -44,16 +44,16 @@ fn settings(
     number: u64,
     picks: &[Index; 4],
 ) -> Vec<(String, String)> {
-    let setting = |card: ParamInfo| {
+    let setting = |info: ParamInfo| {
         let small = (number % 1_000).to_string();
         let mut values = vec![write_duration_ms(number), number.to_string(), small, write_duration_ms(number % 60_000)];
         values.push(write_percent((number % 1_000_001) as u32));
         values.extend(VALUES.map(str::to_owned));
-        if !card.choices.is_empty() {
-            values.insert(0, picks[0].get(card.choices).to_string());
+        if !info.choices.is_empty() {
+            values.insert(0, picks[0].get(info.choices).to_string());
         }
-        let taken = values.into_iter().find(|value| accepts(card.id, value));
-        (card.id.to_owned(), taken.unwrap_or(card.value))
+        let taken = values.into_iter().find(|value| accepts(info.id, value));
+        (info.id.to_owned(), taken.unwrap_or(info.value))
     };
     params.into_iter().map(setting).collect()
 }
@@ -139,11 +139,11 @@ pub fn actions<P: Presentation>(world: &World<P>, picks: &[Index; 4], number: u6
     ];
     actions.extend(requests(world, picks, number).into_iter().map(|request| Action::Request { node, request }));
     let accepts = |id: &str, value: &str| P::set_param(&mut world.params().clone(), id, value).is_ok();
-    let params = settings(P::param_cards(world.params()), accepts, number, picks);
+    let params = settings(P::param_infos(world.params()), accepts, number, picks);
     actions.extend(params.iter().map(|(id, value)| Action::Param { id: id.clone(), value: value.clone() }));
     actions.extend(params.into_iter().map(|setting| Action::ParamAt { node, setting: Some(setting) }));
     let options =
-        settings(Options::default().cards(), |id, value| Options::default().set(id, value).is_ok(), number, picks);
+        settings(Options::default().infos(), |id, value| Options::default().set(id, value).is_ok(), number, picks);
     actions.extend(options.iter().map(|(id, value)| Action::Network { id: id.clone(), value: value.clone() }));
     let envelopes: Vec<_> = world.network().envelopes().map(|envelope| envelope.id).collect();
     if !envelopes.is_empty() {
@@ -218,8 +218,8 @@ proptest! {
 
     #[test]
     fn actions_round_trip(frame in any::<Index>(), picks in any::<[Index; 4]>(), number in number()) {
-        for card in crate::built_in::cards() {
-            let scenario = read(&card.script()).expect("the default script is valid");
+        for summary in crate::built_in::summaries() {
+            let scenario = read(&summary.script()).expect("the default script is valid");
 write_and_read(&scenario, frame, &picks, number)?;
         }
     }

@@ -37,7 +37,7 @@ pub fn check(interval: &Interval, report: &mut Report) {
 /// The steps of several nodes may overlap, but no effect begins before its cause.
 fn order(one: &Event, next: &Event) -> Verdict {
     let (first, second) = (first_frame(one), first_frame(next));
-    ensure!(first <= second, "frame {first} is told before {second}");
+    ensure!(first <= second, "frame {first} is described before {second}");
     Ok(())
 }
 

@@ -36,11 +36,11 @@ pub fn verify(interval: &Interval, fact: &Fact) -> Verdict {
     Ok(())
 }
 
-/// Whether the simulator can schedule this action. `Befall` and `Skip` are turns in which nothing was injected.
+/// Whether the simulator can schedule this action. `InjectNext` and `Skip` are turns in which nothing was injected.
 fn is_input(action: &Action<Erased>) -> bool {
     matches!(
         action,
-        Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } | Action::Befall | Action::Skip { .. }
+        Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } | Action::InjectNext | Action::Skip { .. }
     )
 }
 

@@ -58,7 +58,7 @@ fn whole(interval: &Interval) -> Verdict {
     ensure!(caption.statements.is_sorted_by_key(|it| !is_event(it)), "its statements do not begin with the events");
     let facts: Vec<_> = interval.events().flat_map(|event| &event.facts).collect();
     for (index, fact) in facts.iter().enumerate() {
-        ensure!(!facts[..index].contains(fact), "{fact:?} is told twice");
+        ensure!(!facts[..index].contains(fact), "{fact:?} is described twice");
     }
     Ok(())
 }

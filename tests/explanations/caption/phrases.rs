@@ -37,7 +37,7 @@ struct Occurrence {
 pub fn check(interval: &Interval, report: &mut Report) {
     for event in interval.events() {
         let named = |why| format!("“{}”: {why}", event.phrase.template);
-        let occurrences = told(interval, event);
+        let occurrences = described(interval, event);
         let verdict = match &occurrences {
             Some(occurrences) => occurrences.as_ref().map_err(String::clone).and_then(|it| arguments(event, it)),
             None => event.facts.iter().try_for_each(|fact| other_fact(interval, event, fact)),
@@ -74,7 +74,7 @@ fn narration(frame: &Frame, index: usize, has_state: bool) -> Option<Phrase> {
 
 /// Whether the clause has the phrase's template, apart from a cause or remark that it leaves out.
 fn has_template(event: &Event, phrase: &Phrase) -> bool {
-    event.phrase.parts().iter().zip(phrase.parts()).all(|(told, own)| told.is_empty() || *told == own)
+    event.phrase.parts().iter().zip(phrase.parts()).all(|(described, own)| described.is_empty() || *described == own)
 }
 
 fn note_index(frame: &Frame, fact: &Fact) -> Option<usize> {
@@ -86,7 +86,7 @@ fn note_index(frame: &Frame, fact: &Fact) -> Option<usize> {
 }
 
 /// What the facts of a clause are occurrences of; `None` unless they are notes for which the protocol has phrases.
-fn told(interval: &Interval, event: &Event) -> Option<Result<Vec<Occurrence>, String>> {
+fn described(interval: &Interval, event: &Event) -> Option<Result<Vec<Occurrence>, String>> {
     let mut all = Vec::new();
     for fact in &event.facts {
         let frame = interval.frame(fact.frame);
@@ -147,7 +147,7 @@ fn note_count(interval: &Interval, event: &Event) -> Verdict {
         }
     }
     let mut counted: Vec<&Occurrence> = Vec::new();
-    for fact in told(interval, event).expect("its facts are notes with phrases")? {
+    for fact in described(interval, event).expect("its facts are notes with phrases")? {
         let is_like = |other: &Occurrence| other.node == fact.node && other.values == fact.values;
         if counted.iter().any(|other| is_like(other)) {
             continue;
@@ -180,7 +180,7 @@ fn other_count(interval: &Interval, event: &Event) -> Verdict {
     Ok(())
 }
 
-/// Whether two steps have the same action, as far as its phrase tells.
+/// Whether two steps have the same action, as far as its phrase shows.
 fn has_same_input(one: &Frame, other: &Frame) -> bool {
     let message = |frame: &Frame| frame.step.envelope.as_ref().map(|it| (kind_of(it), it.from, it.to));
     let sizes = |groups: &[Vec<NodeId>]| groups.iter().map(Vec::len).collect::<Vec<_>>();

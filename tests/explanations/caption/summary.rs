@@ -122,13 +122,13 @@ fn changed(interval: &Interval, change: &Change) -> Verdict {
 }
 
 fn more_changed(interval: &Interval, count: usize) -> Verdict {
-    let is_told = |difference: &Difference| {
+    let is_described = |difference: &Difference| {
         interval.caption.statements.iter().any(|statement| match statement {
             Statement::Changed(change) => change.column == difference.column && change.rows.contains(&difference.row),
             _ => false,
         })
     };
-    let found = differences(interval).iter().filter(|it| it.is_counted && !is_told(it)).count();
+    let found = differences(interval).iter().filter(|it| it.is_counted && !is_described(it)).count();
     ensure!(found == count, "{found} other cells differ");
     Ok(())
 }

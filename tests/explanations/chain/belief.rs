@@ -1,4 +1,4 @@
-//! Reads the chain as someone who knows only the faults and repairs that it tells. Each line can be true while the
+//! Reads the chain as someone who knows only the faults and repairs that it mentions. Each line can be true while the
 //! whole misleads: a cut is shown, its heal is omitted, and the node talks again.
 
 use std::collections::BTreeSet;
@@ -54,10 +54,10 @@ fn believed_before(chain: &Chain, until: usize) -> BTreeSet<Condition> {
     let mut believed = BTreeSet::new();
     let remarks: Vec<&Remark> = chain.lines().flat_map(|(line, _)| &line.remarks).collect();
     for frame in chain.history.between(0, until.saturating_sub(1)) {
-        let is_told = |step: &StepFacts| {
+        let is_described = |step: &StepFacts| {
             step.frame == frame.number && (step.acts.contains(&Act::Action) || step.acts.contains(&Act::IsCutShort))
         };
-        if chain.steps().any(is_told) {
+        if chain.steps().any(is_described) {
             believed.retain(|condition| !ends(&frame.step.action, condition));
             believed.extend(effects(chain.history, frame));
         }

@@ -36,7 +36,7 @@ pub fn check(chain: &Chain, report: &mut Report) {
         for remark in &line.remarks {
             match remark {
                 Remark::Instead { frame, difference, variation, evidence } => {
-                    report.add(Check::Mistake, &text, mistake(chain, *frame, variation, *evidence));
+                    report.add(Check::TurningPoint, &text, turning_point(chain, *frame, variation, *evidence));
                     report.add(Check::Instead, &text, instead(chain, line, *frame, difference, variation));
                 }
                 Remark::Awaited { step, variation } => {
@@ -107,7 +107,7 @@ fn highlight(chain: &Chain, line: &Line, event: &ChainEvent) -> Verdict {
     Ok(())
 }
 
-fn mistake(chain: &Chain, frame: usize, variation: &Variation, evidence: Stretch) -> Verdict {
+fn turning_point(chain: &Chain, frame: usize, variation: &Variation, evidence: Stretch) -> Verdict {
     let failure_ms = chain.explanation.time_ms as u64;
     let with = Variation { from_frame: 0, stretch: Some(evidence), until_ms: failure_ms, ..variation.clone() };
     without_failure(chain, &with)?;

@@ -41,7 +41,7 @@ fn needs(chain: &Chain, Needs { faults, is_lossy, until_ms }: &Needs) -> Verdict
     ensure!(scripted == *faults, "the script has faults at the frames {scripted:?}");
     ensure!(!faults.is_empty(), "no replay shows that nothing is needed: a request may make a node lie");
     let mut losses = chain.after(0).iter().flat_map(|frame| &frame.step.lost);
-    ensure!(losses.any(|(_, cause)| *cause == Cause::Chance) == *is_lossy, "`is_lossy` is wrong");
+    ensure!(losses.any(|(_, cause)| *cause == Cause::Random) == *is_lossy, "`is_lossy` is wrong");
     covers_failure(chain, *until_ms)?;
     for fault in faults {
         let line = line_of(chain, *fault).ok_or("the fault has no line")?;
@@ -89,14 +89,14 @@ fn holds_without(chain: &Chain, deleted: u32, until_ms: u64) -> Verdict {
         pushed.map_err(|error| error.to_string())?;
         match chain.failure {
             Failure::Property(index) => {
-                ensure!(!timeline.standings()[index].is_broken, "the property is violated too");
+                ensure!(!timeline.statuses()[index].is_broken, "the property is violated too");
             }
             Failure::Assertion(_) => judge.see(timeline.here()),
         }
     }
     if let Failure::Assertion(index) = chain.failure {
         judge.close(timeline.here());
-        ensure!(judge.outcome().expectations[index].standing != "broken", "the assertion fails too");
+        ensure!(judge.outcome().expectations[index].status != "broken", "the assertion fails too");
     }
     Ok(())
 }
@@ -112,10 +112,10 @@ fn does_not_move(chain: &Chain, variation: &Variation) -> Verdict {
     };
     let replay = chain.replay(variation);
     let frames = replay.history.all();
-    let disturbed_ms = frames.iter().rfind(|it| it.step.is_from_outside()).map_or(0, |it| it.step.at_ms);
+    let last_intervention_ms = frames.iter().rfind(|it| it.step.is_from_outside()).map_or(0, |it| it.step.at_ms);
     // Up to the first fault that is left out, it is the failing run.
     let parted_ms = variation.omitted.iter().map(|frame| chain.history.time_ms(*frame)).min().unwrap_or(0);
-    let from_ms = parted_ms.max(disturbed_ms.midpoint(chain.explanation.time_ms as u64));
+    let from_ms = parted_ms.max(last_intervention_ms.midpoint(chain.explanation.time_ms as u64));
     let holds = |frame: &Frame| matches!(frame.properties[*property].reported(), Finding::Holds);
     let lost = frames.windows(2).find(|pair| pair[1].step.at_ms > from_ms && holds(&pair[0]) && !holds(&pair[1]));
     ensure!(lost.is_none(), "the property fails at {:?} ms instead", lost.map(|pair| pair[1].step.at_ms));

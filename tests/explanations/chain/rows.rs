@@ -1,11 +1,12 @@
 //! Checks the rows of a failure: each is true of the run, together they violate the property, none can be left out, and
-//! the chain tells no other step of a node. Necessity is not checked for a step that may matter only through the time at which a timer is due.
+//! the chain mentions no other step of a node. Necessity is not checked for a step that may matter only through the
+//! time at which a timer is due.
 
 use consensus_lab::node::{Finding, Importance, NodeId};
 use consensus_lab_api::erased::{Erased, Value};
 use consensus_lab_api::model::{Model, Presentation};
 use consensus_lab_engine::lab::failure_step::{FailureStep, Field, InputKind, StepsKind};
-use consensus_lab_engine::lab::words::envelope_words;
+use consensus_lab_engine::lab::words::envelope_text;
 use consensus_lab_engine::scenario::showing;
 use consensus_lab_sim::network::{Cause, Envelope};
 use consensus_lab_sim::timeline::Cursor;
@@ -49,8 +50,8 @@ fn list(chain: &Chain) -> Verdict {
     let has_hints =
         Erased::reads_clock(chain.history.world(0).rules()) && chain.run.info().note_kinds.contains(&"Hint");
     ensure!(rows.is_empty() == has_hints, "it has {} rows", rows.len());
-    let told = explanation.statements.lines.iter().flat_map(|line| line.steps());
-    for step in told.filter(|step| !has_hints && step.node.is_some()) {
+    let described = explanation.statements.lines.iter().flat_map(|line| line.steps());
+    for step in described.filter(|step| !has_hints && step.node.is_some()) {
         let is_scripted = chain.history.frame(step.frame)?.step.action.intervention(0).is_some();
         ensure!(is_scripted || rows.iter().any(|row| row.frame == step.frame), "frame {} has no row", step.frame);
     }
@@ -73,7 +74,7 @@ fn facts(chain: &Chain, row: &FailureStep) -> Verdict {
     };
     ensure!(is_its_input, "it handles {:?}", frame.trigger());
     ensure!(input.sent_frame == frame.received().map(|it| it.sent_frame as usize), "another step sent its message");
-    let listed = frame.received().map(|it| envelope_words::<Erased>(it, frame.world.roster())).unwrap_or_default();
+    let listed = frame.received().map(|it| envelope_text::<Erased>(it, frame.world.roster())).unwrap_or_default();
     ensure!(input.fields.iter().all(|field| has_field(&listed, field)), "its message is {listed}");
     let Some(node) = step.node else { return Ok(()) };
     ensure!(row.node == history.name(node), "it is a step of {}", history.name(node));
@@ -125,7 +126,7 @@ fn is_needed(chain: &Chain, frames: &[&Frame], place: usize, property: usize) ->
         frames.iter().flat_map(|it| it.world.timers()).any(|it| Erased::is_measured(world.rules(), &it.3));
     let may_expire = world.timers().any(|(_, _, node, timer)| {
         let mut later = end.clone();
-        later.take(world.now_ms(), Action::Fire { node, timer }).is_ok() && !later.standings()[property].is_broken
+        later.take(world.now_ms(), Action::Fire { node, timer }).is_ok() && !later.statuses()[property].is_broken
     });
     ensure!(
         world.now_ms() > 0 && sets_timer && (is_measured || may_expire),
@@ -167,10 +168,10 @@ fn violation(chain: &Chain, frames: &[&Frame], property: usize) -> Result<Cursor
                 "frame {number} changes other cells"
             );
         }
-        let unlucky = step.lost.iter().filter(|(_, cause)| *cause == Cause::Chance).map(|(it, _)| it.clone());
+        let unlucky = step.lost.iter().filter(|(_, cause)| *cause == Cause::Random).map(|(it, _)| it.clone());
         sent.extend(world.take_envelopes().into_iter().chain(unlucky).map(|it| (original.frame, it)));
         here.adopt(world, step);
-        let is_early = here.standings()[property].is_broken && !frame.properties[property].is_broken;
+        let is_early = here.statuses()[property].is_broken && !frame.properties[property].is_broken;
         ensure!(!is_early, "it fails already at frame {number}");
     }
     let reason = |finding: &Finding<Erased>| match finding {
@@ -180,7 +181,7 @@ fn violation(chain: &Chain, frames: &[&Frame], property: usize) -> Result<Cursor
         ),
         _ => None,
     };
-    let found = reason(&here.standings()[property].finding);
+    let found = reason(&here.statuses()[property].finding);
     ensure!(found == reason(finding(chain, property)), "the rows lead to {found:?}");
     Ok(here)
 }

@@ -1,16 +1,16 @@
-//! Checks the tables of an explanation: their order and times, and that the mistake has one at its own step.
+//! Checks the tables of an explanation: their order and times, and that the turning point has one at its own step.
 
 use super::Chain;
 use crate::report::{Check, Report, Verdict};
 use crate::text::{has_no_placeholder, names_all};
 
 pub fn check(chain: &Chain, report: &mut Report) {
-    report.add(Check::Tables, &chain.explanation.headline, order(chain).and_then(|()| mistake(chain)));
+    report.add(Check::Tables, &chain.explanation.headline, order(chain).and_then(|()| turning_point(chain)));
     for table in &chain.explanation.tables {
         let caption = format!("{}. {}", table.headline, table.text);
         let world = chain.history.world(table.frame);
-        let told = chain.steps().filter(|step| table.since < step.frame && step.frame <= table.frame);
-        let names: Vec<&str> = told.filter_map(|step| Some(world.roster().name(step.node?))).collect();
+        let described = chain.steps().filter(|step| table.since < step.frame && step.frame <= table.frame);
+        let names: Vec<&str> = described.filter_map(|step| Some(world.roster().name(step.node?))).collect();
         report.add(Check::Tables, &caption, names_all(&caption, &names));
         report.add(Check::Placeholders, &caption, has_no_placeholder(&caption));
     }
@@ -30,15 +30,18 @@ fn order(chain: &Chain) -> Verdict {
     Ok(())
 }
 
-fn mistake(chain: &Chain) -> Verdict {
+fn turning_point(chain: &Chain) -> Verdict {
     let explanation = chain.explanation;
     let lines = explanation.chain.iter().filter(|event| event.instead.starts_with("With "));
     let lines: Vec<_> = lines.map(|event| (event.last_frame, &event.instead)).collect();
     let tables = explanation.tables.iter().filter(|table| !table.instead.is_empty());
     let tables: Vec<_> = tables.map(|table| (table.frame, &table.instead)).collect();
-    ensure!(lines == tables, "the chain has the mistake {lines:?}, and the tables {tables:?}");
+    ensure!(lines == tables, "the chain has the turning point {lines:?}, and the tables {tables:?}");
     for (frame, _) in lines {
-        ensure!(explanation.short_chain.iter().any(|it| it.last_frame == frame), "the short chain lacks the mistake");
+        ensure!(
+            explanation.short_chain.iter().any(|it| it.last_frame == frame),
+            "the short chain lacks the turning point"
+        );
     }
     Ok(())
 }

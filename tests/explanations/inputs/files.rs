@@ -29,7 +29,7 @@ const SCENARIO_MINIMUMS: &[(Check, usize)] = &[
     (Check::Awaited, 60),
     (Check::Warning, 2),
     (Check::Instead, 140),
-    (Check::Mistake, 140),
+    (Check::TurningPoint, 140),
     (Check::Highlight, 160),
     (Check::Belief, 1_200),
     (Check::Needs, 110),

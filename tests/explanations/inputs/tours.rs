@@ -90,13 +90,13 @@ impl Chapter {
         let end_ms = sample.run.scenario.end_ms();
         let mut reader = Reader { lab: &mut *sample.lab, frame: 0, end_ms };
         reader.go_to(&self.at);
-        let opening = reader.frame;
-        audit_screen(&mut sample, opening, report);
-        if sample.lab.main_failure().is_some_and(|frame| frame <= opening) {
-            self.audit_rules(&mut sample, opening, report);
+        let initial_frame = reader.frame;
+        audit_screen(&mut sample, initial_frame, report);
+        if sample.lab.main_failure().is_some_and(|frame| frame <= initial_frame) {
+            self.audit_rules(&mut sample, initial_frame, report);
         }
 
-        let mut reader = Reader { lab: &mut *sample.lab, frame: opening, end_ms };
+        let mut reader = Reader { lab: &mut *sample.lab, frame: initial_frame, end_ms };
         for line in &self.tries {
             reader.try_out(line);
         }
@@ -112,7 +112,7 @@ impl Chapter {
             sample.audit_sample(report);
         }
         audit_screen(&mut sample, result, report);
-        sample.audit_caption(opening, result, report);
+        sample.audit_caption(initial_frame, result, report);
     }
 }
 
@@ -193,7 +193,7 @@ impl Reader<'_> {
                 self.lab.frame_at(at_ms, Unit::All)
             }
             Some(Moment::Frame(frame)) => frame,
-            Some(Moment::Opening) => self.lab.opening(),
+            Some(Moment::Opening) => self.lab.initial_frame(),
             Some(Moment::End) => self.lab.status().frames,
             Some(Moment::FirstFailure) => self.lab.main_failure().expect("the run fails"),
             Some(Moment::When(condition)) => *self.hits(&condition).first().expect("the condition becomes true"),

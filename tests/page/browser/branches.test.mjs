@@ -160,7 +160,7 @@ eachBrowser('the scenario’s verdict follows the shown branch', async ({ open }
   // It opens by itself, and Tools would close it again.
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab[data-explained]'));
   await replayWithRule(page);
-  await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
+  await until(page, (element) => element.branch === 1 && element.outcome?.status === 'holds' && element.paused);
   await ask(page, (element) => element.seek('100%'));
   await poll(said).match(/^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);
   const { hash } = new URL(await ask(page, (element) => element.toURL()));

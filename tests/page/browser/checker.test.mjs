@@ -72,7 +72,7 @@ eachBrowser.short(
     await settle(page);
     const broken = await ask(page, async (element) => {
       const status = await /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab).finish();
-      return status.outcome.standing;
+      return status.outcome.status;
     });
     assert.equal(broken, 'broken');
 

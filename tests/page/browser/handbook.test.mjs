@@ -143,7 +143,7 @@ eachBrowser('a line of the algorithm opens the run that fails without it', async
     ]);
     await page.keyboard.press('x');
     await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
-    const broken = ({ lab }) => lab.frame().properties.find(({ standing }) => standing === 'broken')?.id;
+    const broken = ({ lab }) => lab.frame().properties.find(({ status }) => status === 'broken')?.id;
     await poll(() => ask(page, broken)).equal(violated);
   }
 });

@@ -103,7 +103,7 @@ eachBrowser('three tables tell a failure, each line has its own, and a replay ke
   await poll(() => textsOf(page, '.moment[aria-current] tr:has(td.changed.kind-node) th')).deepEqual(['Aïcha']);
 
   await press(page, '.explanation-remedy .button');
-  await until(page, (element) => element.branch === 1 && element.status.outcome.standing === 'holds');
+  await until(page, (element) => element.branch === 1 && element.status.outcome.status === 'holds');
   await settle(page);
   await poll(() => firstThree('.moment-head > b')).deepEqual(times);
   await poll(() => textOf(page, '.moment thead')).match(/Term.*Voted for/);

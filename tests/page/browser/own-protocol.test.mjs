@@ -63,7 +63,7 @@ function finish(page) {
     const lab = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab);
     const { outcome } = await lab.finish();
     const roles = lab.frame().rows.map((row) => row.cells[0]?.text);
-    return { engine: lab.engine, standing: outcome.standing, roles: roles.sort(), chain: await lab.chain() };
+    return { engine: lab.engine, status: outcome.status, roles: roles.sort(), chain: await lab.chain() };
   });
 }
 
@@ -120,8 +120,8 @@ eachBrowser('the lab page finds and plays a counterexample of a custom core', as
   await page.locator('.checker-result .main-button').click();
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
   await settle(page);
-  const { engine, standing, roles } = await finish(page);
-  assert.deepEqual([engine, standing, roles], ['workers', 'broken', ['follower', 'leader', 'leader']]);
+  const { engine, status, roles } = await finish(page);
+  assert.deepEqual([engine, status, roles], ['workers', 'broken', ['follower', 'leader', 'leader']]);
 
   // The query names the module. The fragment alone does not load it.
   const link = new URL(await ask(page, (element) => element.toURL()));

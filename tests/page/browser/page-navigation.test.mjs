@@ -80,7 +80,7 @@ eachBrowser('keys reach a run that was just picked, and Home leads to the first 
   await page.keyboard.press('p');
   await page.waitForSelector('#lab[data-present]');
   await page.keyboard.press('Home');
-  await until(page, (element) => element.frame === element.lab.opening());
+  await until(page, (element) => element.frame === element.lab.initialFrame());
   await settle(page);
   const story = await textOf(page, '.story');
   assert.doesNotMatch(story, /No node has started/);

@@ -397,7 +397,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   await go('Minimise');
   await go('Open the minimal run');
   await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.title.includes('violated by'));
-  await poll(() => ask(page, ({ outcome }) => outcome.standing)).equal('broken');
+  await poll(() => ask(page, ({ outcome }) => outcome.status)).equal('broken');
 
   await page.locator('#share-more').click();
   await page.locator('#share-menu button::-p-text(Embed)').click();

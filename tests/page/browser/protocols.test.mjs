@@ -53,7 +53,7 @@ eachBrowser('switching to sockets and back keeps the seed, and updates the link 
         seed: setup?.seed,
         module: setup?.module,
         engine,
-        standing: element.outcome?.standing,
+        status: element.outcome?.status,
         kinds: element.lab?.messages(50).some(({ kind }) => kind === 'HELLO'),
       };
     });
@@ -64,7 +64,7 @@ eachBrowser('switching to sockets and back keeps the seed, and updates the link 
     seed,
     module: 'raft-sockets',
     engine: 'workers',
-    standing: 'holds',
+    status: 'holds',
     kinds: true,
   });
   await poll(() => valueIn(page, '#script')).match(/^protocol +raft\ntransport +sockets$/m);
@@ -81,7 +81,7 @@ eachBrowser('switching to sockets and back keeps the seed, and updates the link 
     seed,
     module: 'raft',
     engine: 'workers',
-    standing: 'holds',
+    status: 'holds',
     kinds: false,
   });
   await poll(() => valueIn(page, '#script')).doesNotMatch(/transport/);

@@ -145,7 +145,7 @@ for (const [protocol, lines, properties] of [
   eachBrowser(`an embed runs ${protocol} in real time, until it is removed`, async ({ open }) => {
     const page = await embed(open, `protocol ${protocol}\nnodes a b c\n${lines}`, properties);
     await untilMode(page, LIVE);
-    await until(page, async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
+    await until(page, async ({ lab }) => (await lab.clients()).some(({ status }) => status === 'done'));
     const notices = await ask(page, ({ status }) => status.notices);
     assert.deepEqual(notices, []);
     await untilWorkers(page, HUB + 3);

@@ -19,7 +19,7 @@ const left = path.join(await targetFolder(), 'tmp');
 const found = path.join(left, 'fingerprints.txt');
 const scenarios = path.join(ROOT, 'tests', 'scenarios');
 /** Variants with the fixing rules turned on, written by the native test. */
-const FIXED_PREFIX = 'mended/';
+const FIXED_PREFIX = 'fixed/';
 
 /** @type {Run[]} */
 const runs = (existsSync(found) ? readFileSync(found, 'utf8') : '')
@@ -107,7 +107,7 @@ async function traces(runs, engine) {
     const chain = await lab.chain();
     lab.dispose();
     const said = notices.length > 0 ? ` (${notices.join(' ')})` : '';
-    return `${name}: ${frames} frames, ${endMs} ms, ${outcome.standing}, ${chain}${said}`;
+    return `${name}: ${frames} frames, ${endMs} ms, ${outcome.status}, ${chain}${said}`;
   };
   const left = [...runs.entries()];
   await Promise.all(

@@ -83,7 +83,7 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   });
   assert.ok(linked.includes(first), 'the list of expectations leads to the same frame');
   await replayWithRule(page);
-  await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
+  await until(page, (element) => element.branch === 1 && element.outcome?.status === 'holds' && element.paused);
   await ask(page, (element) => element.seek('100%'));
   await poll(() => textOf(page, '.outcome-room .outcome')).equal('works now; the original script fails');
   await poll(() => textOf(page, FIRST_ACTION)).match(/^Crash /, 'after the end the user controls the cluster');

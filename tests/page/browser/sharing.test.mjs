@@ -69,7 +69,7 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
     ask(of, (element) => ({
       outcome: element.shadowRoot?.querySelector('.outcome')?.className,
       verdict: element.outcome?.words,
-      expectations: element.outcome?.expectations.map((one) => one.standing),
+      expectations: element.outcome?.expectations.map((one) => one.status),
       frame: element.frame,
       frames: element.status?.frames,
       name: element.status?.branches.find((one) => one.id === element.branch)?.name,

@@ -81,7 +81,7 @@ eachBrowser('a story opens the same from a click and from outside, and takes hom
   const again = await look(page);
   assert.deepEqual(again, first);
   const broken = await open(`${PAGE}${STORY}/broken`);
-  await poll(() => ask(broken, ({ outcome }) => outcome.standing)).equal('broken');
+  await poll(() => ask(broken, ({ outcome }) => outcome.status)).equal('broken');
 });
 
 eachBrowser('a story whose last step is at the very end of its run shows its failure', async ({ open }) => {

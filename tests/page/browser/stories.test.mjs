@@ -23,7 +23,7 @@ eachBrowser('a story from the library is broken, repaired, and followed by the n
   );
   await assertAccessible(page);
   await click(page, 'Repair it');
-  await until(page, ({ outcome }) => outcome?.standing === 'holds');
+  await until(page, ({ outcome }) => outcome?.status === 'holds');
   await click(page, 'Next story');
   await until(page, ({ lab }) => lab?.setup.title === 'A write reaches every log');
 });

@@ -423,7 +423,7 @@ eachBrowser('random faults find a violation, which is shrunk to a few faults', a
   await poll(() => ask(page, ({ lab }) => lab.setup.title)).match(/violated by/);
   await settle(page);
   const { outcome } = await ask(page, (element) => element.lab?.finish());
-  assert.equal(outcome.standing, 'broken');
+  assert.equal(outcome.status, 'broken');
 });
 
 eachBrowser.slow('key moments are exported as offline slides with keyboard navigation', async ({ open }) => {

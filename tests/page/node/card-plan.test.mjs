@@ -21,7 +21,14 @@ text It needs three copies.
 show AppendEntries b -> a`;
 
 const PLAIN = { storyFrames: [], messageIds: [], ownColumns: [], sharedColumns: [] };
-const ORDINARY = { ...PLAIN, headline: undefined, text: undefined, isMain: false, isFailure: false, isMistake: false };
+const ORDINARY = {
+  ...PLAIN,
+  headline: undefined,
+  text: undefined,
+  isMain: false,
+  isFailure: false,
+  isTurningPoint: false,
+};
 
 async function played() {
   const lab = await openRaft(STORY);
@@ -61,7 +68,7 @@ test('the sides of a card are those of the live card and the large picture', asy
 test('an explanation’s columns come first, and its mistake has a badge', async () => {
   const lab = await played();
   const main = { ...ORDINARY, since: 5, frame: 20, isMain: true, ownColumns: [3, 1], sharedColumns: [4, 2] };
-  const { columns, required, badge } = lab.card({ ...main, isMistake: true });
+  const { columns, required, badge } = lab.card({ ...main, isTurningPoint: true });
   assert.deepEqual([columns.slice(0, required), badge.text], [[3, 4], 'The mistake']);
   assert.deepEqual(lab.card({ ...main, isFailure: true }).columns.slice(0, 2), [3, 1]);
   lab.dispose();

@@ -15,9 +15,9 @@ import {
 import { describeCounterexample } from '../../../www/text/counterexample.js';
 import { allRuleResults } from '../../../xtask/build/rule-results.mjs';
 
-/** @typedef {import('../../../www/engine/messages.js').HuntKnown} HuntKnown */
+/** @typedef {import('../../../www/engine/messages.js').SearchStatus} SearchStatus */
 
-/** @param {Partial<HuntKnown>} [changed] @returns {HuntKnown} */
+/** @param {Partial<SearchStatus>} [changed] @returns {SearchStatus} */
 const known = (changed) => ({
   ending: 'none up to',
   isOver: false,
@@ -50,7 +50,7 @@ test('progress counts the states and all timed runs', () => {
 });
 
 test('each ending has a heading, and the core’s summary with the property’s title', () => {
-  /** @param {HuntKnown['ending']} ending @param {Partial<HuntKnown>} [more] */
+  /** @param {SearchStatus['ending']} ending @param {Partial<SearchStatus>} [more] */
   const described = (ending, more) => endingWords(known({ ending, isOver: true, ...more }), titleOf);
   assert.deepEqual(described('shortest', { found, summary: 'election_safety is violated after 2 steps.' }), {
     sign: '✕',
@@ -86,14 +86,14 @@ test('a result lists what it depends on', () => {
 });
 
 test('an incompletely searched alternative is not called safe', () => {
-  const roads = [
+  const alternatives = [
     { ending: 'short', found },
     { ending: 'none' },
     { ending: 'none up to', provedLines: 3 },
     { ending: null },
   ];
   assert.equal(
-    describeAlternatives({ roads, scope: 'timers 1 requests 1', requests: ['read x'] }),
+    describeAlternatives({ alternatives, scope: 'timers 1 requests 1', requests: ['read x'] }),
     'Of 4 things that could happen here, 1 still fails. Not decided: 2. Remaining bounds: timers 1, requests 1. Requests: only “read x”.',
   );
 });
@@ -151,7 +151,7 @@ function begun() {
   /** @type {string[]} */
   const heard = [];
   const hearer = {
-    hear: (/** @type {HuntKnown} */ now) => heard.push(now.isOver ? 'over' : 'known'),
+    hear: (/** @type {SearchStatus} */ now) => heard.push(now.isOver ? 'over' : 'known'),
     fail: (/** @type {string} */ message) => heard.push(message),
   };
   const stop = startSearch(

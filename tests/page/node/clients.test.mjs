@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { labelOf, lanesOf } from '../../../www/view/events/clients.js';
 import { pageOf } from '../../../www/view/parts/calls-page.js';
 
-const call = (words, node, client) => ({ words, node, client, standing: 'done', answer: 'ok', fits: true });
+const call = (words, node, client) => ({ words, node, client, status: 'done', answer: 'ok', fits: true });
 
 test('a named client has one lane whichever node it calls, and its bars name the node', () => {
   const calls = [call('w1', 'a', 'alice'), call('w2', 'a', null), call('w3', 'b', 'alice'), call('w4', 'a', 'a')];
@@ -34,7 +34,7 @@ test('a page of a long history has the shown frame and the calls that overlap it
 });
 
 test('each outcome has its own label, and an empty value differs from no answer', () => {
-  const label = (standing, answer, fits = true) => labelOf({ ...call('r', 'a'), standing, answer, fits });
+  const label = (status, answer, fits = true) => labelOf({ ...call('r', 'a'), status, answer, fits });
   assert.equal(label('open', ''), 'r → no answer yet');
   assert.equal(label('done', 'nothing'), 'r → empty value');
   assert.equal(label('done', ''), 'r → empty value');

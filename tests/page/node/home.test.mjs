@@ -42,7 +42,7 @@ for (const home of allHomes()) {
         timeMs += pick(PAUSES_MS);
         await lab.advance({ untilMs: timeMs, eventsMax: 100_000 });
         const frame = lab.frame();
-        const violated = frame.properties.filter(({ standing }) => standing === 'broken').map(({ words }) => words);
+        const violated = frame.properties.filter(({ status }) => status === 'broken').map(({ words }) => words);
         assert.deepEqual(violated, [], `seed ${seed}: ${story.join('; ')}: ${violated}`);
         const [index, { lines }] = pick([...offersOf(home, frame, press).entries()]);
         for (const line of lines) {

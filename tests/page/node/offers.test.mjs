@@ -86,7 +86,7 @@ for (const { key, live } of cards) {
       if (needs === '') {
         const { length } = await asked.clients();
         assert.ok(await changesCell(asked, lines[0]), lines[0]);
-        assert.equal((await asked.clients())[length].standing, 'done', lines[0]);
+        assert.equal((await asked.clients())[length].status, 'done', lines[0]);
         requests += 1;
       }
       asked.dispose();
@@ -105,8 +105,8 @@ for (const { key, live } of cards) {
       const pieces = piecesOf(request, { rows: lab.frame().rows, lines: linesIn(lab) });
       const line = pieces.map(({ value }) => value).join('');
       if (!(await changesCell(lab, line)) && !ANSWER_ONLY.includes(name)) faults.push(`${line}: no cell changes`);
-      const { standing, answer } = (await lab.clients()).at(-1);
-      if (standing !== 'done') faults.push(`${line}: ${standing}, ${answer}`);
+      const { status, answer } = (await lab.clients()).at(-1);
+      if (status !== 'done') faults.push(`${line}: ${status}, ${answer}`);
       lab.dispose();
     }
     first.dispose();

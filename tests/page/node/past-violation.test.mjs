@@ -16,7 +16,7 @@ async function violationsOf(scenario, id) {
   const redIn = ({ rows }) =>
     rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)).map(({ name }) => name);
   const all = Array.from({ length: frames + 1 }, (_, frame) => lab.frame({ frame })).flatMap((frame) => {
-    const violated = frame.properties.find((one) => one.standing === 'broken' && (id ?? one.id) === one.id);
+    const violated = frame.properties.find((one) => one.status === 'broken' && (id ?? one.id) === one.id);
     if (!violated) return [];
     return { isPast: isPast(lab, frame, violated), red: redIn(withoutPastMarks(lab, frame)), marked: redIn(frame) };
   });
@@ -47,7 +47,7 @@ test('a node that stays marked after its value has changed is told as past', () 
   const frameWith = (frame, role) => ({
     branch: 0,
     frame,
-    properties: [{ id: 'one_leader', standing: 'broken', words: 'A and B have both led.', frame: 3 }],
+    properties: [{ id: 'one_leader', status: 'broken', words: 'A and B have both led.', frame: 3 }],
     rows: ['leader', role].map((value, node) => ({ node, cells: [{ values: [value], isFailed: true }] })),
   });
   const lab = { frame: () => frameWith(3, 'leader') };

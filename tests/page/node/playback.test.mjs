@@ -76,7 +76,7 @@ test('playback stops at the scenario’s end, and continues on another press', a
   for (let at = 0; at < 30; at += 1) await ticker.pass(100);
   assert.deepEqual(pauses, ['ended']);
   assert.ok(lab.status().timeMs <= 2000);
-  assert.equal(lab.status().outcome.standing, lab.status().endMs >= 2000 ? 'holds' : 'open');
+  assert.equal(lab.status().outcome.status, lab.status().endMs >= 2000 ? 'holds' : 'open');
   playback.play();
   for (let at = 0; at < 30; at += 1) await ticker.pass(100);
   assert.ok(lab.status().timeMs > 4000, `${lab.status().timeMs}`);

@@ -79,7 +79,7 @@ test('a failing seed is found, and its faults are shrunk', async () => {
     assert.equal(await shrinkFaults(open, { ...few, faults: few.faults.toSpliced(index, 1) }, signal, nothing), null);
   const again = await open(scriptOf(few, 'Few faults'));
   const { outcome } = await again.finish();
-  assert.deepEqual([outcome.standing, outcome.expectations[0]?.text], ['broken', 'property one_host']);
+  assert.deepEqual([outcome.status, outcome.expectations[0]?.text], ['broken', 'property one_host']);
   for (const one of [lab, again]) one.dispose();
 });
 
@@ -124,9 +124,9 @@ test('a cluster that survives random faults is reported as passing', async () =>
 
 test('a property that has not converged, or could not be checked, leaves the run undecided', async () => {
   const { FaultSession } = await loadChecker();
-  for (const [standing, why] of Object.entries({ open: /^Not converged yet: It\./, unchecked: /^Not checked: It\./ })) {
+  for (const [status, why] of Object.entries({ open: /^Not converged yet: It\./, unchecked: /^Not checked: It\./ })) {
     const session = new FaultSession(false);
-    const run = { seed: 1, frames: 9, faults: 2, properties: [{ id: 'it', title: 'It', standing, violatedAt: null }] };
+    const run = { seed: 1, frames: 9, faults: 2, properties: [{ id: 'it', title: 'It', status, violatedAt: null }] };
     assert.deepEqual(
       ['faults', 'ended'].map((phase) => session.observe({ ...run, phase })),
       [false, true],
@@ -186,8 +186,8 @@ test('a plug-in’s liveness is not judged while a fault of the script lasts', a
 test('without the checker too, a plug-in is blamed only for what outlasts the healing', () => {
   const verdictOf = (...moments) => {
     const session = withoutChecker(true);
-    const observe = ([phase, standing]) =>
-      session.observe({ phase, properties: [{ id: 'agree', title: 'Agree', standing, violatedAt: 7 }] });
+    const observe = ([phase, status]) =>
+      session.observe({ phase, properties: [{ id: 'agree', title: 'Agree', status, violatedAt: 7 }] });
     assert.equal(moments.findIndex(observe), moments.length - 1);
     return session.conclusion().verdict;
   };

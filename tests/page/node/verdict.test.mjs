@@ -2,20 +2,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { verdictOf } from '../../../www/run/failure/verdict.js';
 
-/** @typedef {import('../../../www/engine/messages.js').Standing} Standing */
+/** @typedef {import('../../../www/engine/messages.js').PropertyResult} PropertyResult */
 /** @typedef {import('../../../www/engine/messages.js').Outcome} Outcome */
 
 const expectations = [
-  { line: 3, text: 'at 1s property complete', standing: /** @type {const} */ ('holds'), words: '', frame: 9 },
+  { line: 3, text: 'at 1s property complete', status: /** @type {const} */ ('holds'), words: '', frame: 9 },
 ];
 /** @type {Outcome} */
-const HOLDS = { standing: 'holds', words: '✅ holds', frame: null, expectations };
+const HOLDS = { status: 'holds', words: '✅ holds', frame: null, expectations };
 /** @type {Outcome} */
-const BROKEN = { standing: 'broken', words: '❌ broken at frame 40', frame: 40, expectations };
-/** @type {Standing[]} */
-const FINE = [{ id: 'complete', standing: 'holds', words: '', frame: 0 }];
-/** @param {number} frame @returns {Standing[]} */
-const brokenAt = (frame) => [{ id: 'complete', standing: 'broken', words: 'An entry is missing.', frame }];
+const BROKEN = { status: 'broken', words: '❌ broken at frame 40', frame: 40, expectations };
+/** @type {PropertyResult[]} */
+const FINE = [{ id: 'complete', status: 'holds', words: '', frame: 0 }];
+/** @param {number} frame @returns {PropertyResult[]} */
+const brokenAt = (frame) => [{ id: 'complete', status: 'broken', words: 'An entry is missing.', frame }];
 
 /** @param {Partial<Parameters<typeof verdictOf>[0]>} [run] @param {'holds' | 'broken'} [declared] */
 function verdict(run = {}, declared = 'holds') {
@@ -37,11 +37,11 @@ function verdict(run = {}, declared = 'holds') {
 }
 
 test('unchecked properties are reported as unchecked', () => {
-  /** @type {Standing[]} */
-  const unchecked = [{ id: 'complete', standing: 'unchecked', words: 'Too many orders.', frame: 9 }];
+  /** @type {PropertyResult[]} */
+  const unchecked = [{ id: 'complete', status: 'unchecked', words: 'Too many orders.', frame: 9 }];
   const free = {
     isFree: true,
-    now: [...unchecked, { id: 'one', standing: /** @type {const} */ ('holds'), words: '', frame: 0 }],
+    now: [...unchecked, { id: 'one', status: /** @type {const} */ ('holds'), words: '', frame: 0 }],
   };
   assert.equal(verdict(free), 'holds null: nothing broken so far; not checked: Leader completeness');
   assert.equal(verdict({ ...free, now: unchecked }), 'open null: nothing to check');
@@ -53,7 +53,7 @@ test('the verdict never passes while a property is violated, at any frame', () =
   assert.equal(verdict({ now: brokenAt(37), last: brokenAt(37) }), broken);
   assert.equal(verdict({ last: brokenAt(37) }), broken);
   assert.equal(
-    verdict({ outcome: { ...HOLDS, standing: 'open', words: '… 0 of 1 expectations checked' }, now: brokenAt(37) }),
+    verdict({ outcome: { ...HOLDS, status: 'open', words: '… 0 of 1 expectations checked' }, now: brokenAt(37) }),
     'broken 37: Leader completeness failed at step 37',
   );
 });
@@ -87,7 +87,7 @@ test('a branch that deviates from the script is not an error', () => {
 });
 
 test('an expectation missed because of the user’s actions is not blamed on the protocol', () => {
-  const missed = expectations.map((one) => ({ ...one, standing: /** @type {const} */ ('broken'), frame: 40 }));
+  const missed = expectations.map((one) => ({ ...one, status: /** @type {const} */ ('broken'), frame: 40 }));
   const run = { outcome: { ...BROKEN, expectations: missed }, isScript: false, isChanged: true };
   assert.equal(verdict(run), 'holds null: nothing broken so far');
   assert.match(verdict({ ...run, last: brokenAt(50) }), /failed at step 50/);
@@ -95,8 +95,8 @@ test('an expectation missed because of the user’s actions is not blamed on the
 });
 
 test('a cluster without a leader is not reported as healthy', () => {
-  /** @type {Standing[]} */
-  const now = [...FINE, { id: 'available', standing: 'open', words: 'Nobody leads.', frame: 9 }];
+  /** @type {PropertyResult[]} */
+  const now = [...FINE, { id: 'available', status: 'open', words: 'Nobody leads.', frame: 9 }];
   assert.equal(verdict({ isFree: true, now, last: now }), 'open null: available: not yet');
   assert.equal(verdict({ now, last: now }), 'holds null: works, as intended', 'a script has its own expectations');
 });
@@ -105,7 +105,7 @@ test('the verdict of a live cluster claims only what is known', () => {
   assert.equal(verdict({ isFree: true, last: brokenAt(37) }), 'holds null: nothing broken so far');
   assert.equal(verdict({ isFree: true, now: [], last: [] }), 'open null: nothing to check');
   assert.equal(
-    verdict({ isFree: true, now: [{ id: 'complete', standing: 'open', words: '', frame: null }] }),
+    verdict({ isFree: true, now: [{ id: 'complete', status: 'open', words: '', frame: null }] }),
     'open null: Leader completeness: not yet',
   );
 });

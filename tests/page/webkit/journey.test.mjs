@@ -181,7 +181,7 @@ webkitTest('a real-time cluster elects a leader and commits a write', async (pag
     every 3s write z={n} to c`;
   await page.ask(embed, { script, realTime: true });
   await page.see('.state .tone-leader');
-  await page.until(async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
+  await page.until(async ({ lab }) => (await lab.clients()).some(({ status }) => status === 'done'));
   await poll(() => page.see('.run-mode:is([data-offer=stop], [data-offer=present]) span')).equal('Real time');
   await page.screenshot('real-time');
 });

@@ -90,8 +90,8 @@ pub fn play<P: Describe, I: Inspector<P>>(script: &str, mut inspector: I) -> Opt
         };
         timeline.push(at_ms, action, line).expect("the history limit is not reached");
         judge.see(timeline.here());
-        for (is_undecided, standing) in undecided.iter_mut().zip(timeline.standings()) {
-            *is_undecided |= matches!(standing.finding, Finding::Unchecked { .. });
+        for (is_undecided, status) in undecided.iter_mut().zip(timeline.statuses()) {
+            *is_undecided |= matches!(status.finding, Finding::Unchecked { .. });
         }
         wrong = inspector.check_frame(timeline.here()).map(|message| ("the test's invariant", message));
     }
@@ -101,8 +101,7 @@ pub fn play<P: Describe, I: Inspector<P>>(script: &str, mut inspector: I) -> Opt
         wrong = inspector.check_end(&world).map(|message| ("convergence", message));
     }
     let is_undecided = |text: &str| P::properties().iter().zip(&undecided).any(|(it, is)| *is && text.ends_with(it.id));
-    let broken =
-        judge.outcome().expectations.into_iter().filter(|it| it.standing == "broken" && !is_undecided(&it.text));
+    let broken = judge.outcome().expectations.into_iter().filter(|it| it.status == "broken" && !is_undecided(&it.text));
     let violation = match broken.min_by_key(|expected| expected.frame) {
         Some(first) => {
             let time_ms = timeline.entry(first.frame?)?.at_ms;

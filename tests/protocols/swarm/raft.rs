@@ -299,7 +299,7 @@ fn a_failure_shrinks_to_a_short_script_that_replays() {
     let scenario = read(&script).expect(&script);
     let played = scenario::play::<Raft>(&scenario, scenario.seed.expect("it has a seed")).expect(&script);
     println!("{script}");
-    assert_eq!(played.outcome.standing, "broken", "{script}");
+    assert_eq!(played.outcome.status, "broken", "{script}");
     assert!(script.lines().count() < 20, "{script}");
 }
 
@@ -320,7 +320,7 @@ fn a_lease_timer_cannot_be_fired_early_or_held() {
         let sticky = |world: &World<Raft>| world.timers().find(|(.., timer)| *timer == Timer::Sticky);
         let (due_ms, _, node, timer) = sticky(run.world()).expect("a follower has just heard a leader");
         assert!(due_ms > now_ms);
-        let is_set = |world: &World<Raft>| world.timers().any(|alarm| (alarm.2, alarm.3) == (node, timer));
+        let is_set = |world: &World<Raft>| world.timers().any(|pending| (pending.2, pending.3) == (node, timer));
         assert_eq!(run.world().check(&Action::Hold { node, timer }).is_err(), is_measured);
         let fire = Action::Fire { node, timer };
         assert_eq!(run.world().preview(now_ms, &fire).is_none(), is_measured);
@@ -344,7 +344,7 @@ fn an_aimed_fault_hits_the_leader() {
     }
 }
 
-/// `check::random_run` is released API that is not used elsewhere in the project.
+/// `check::random_run` is public API that is not used elsewhere in the project.
 #[test]
 #[ignore = "slow: plays many runs"]
 fn the_typed_random_run_still_finds_and_shrinks() {
@@ -363,7 +363,7 @@ fn the_typed_random_run_still_finds_and_shrinks() {
         calm_ms: 2_000,
         frames: 1_000,
         repairs: Vec::new(),
-        settles_ms: 1_000,
+        converge_ms: 1_000,
         must_hold: &|_, _| true,
         disagreement: &disagreement,
     };

@@ -64,7 +64,7 @@ describe('real workers play', { concurrency: 5 }, () => {
         await lab.realTime.stop();
         const { expectations } = await judge(lab.lastSeen().script, final);
         assert.deepEqual(
-          expectations.filter(({ standing }) => standing !== 'holds'),
+          expectations.filter(({ status }) => status !== 'holds'),
           [],
         );
       });
@@ -93,7 +93,7 @@ describe('real workers play', { concurrency: 5 }, () => {
     const { lab, until } = await play(t, 'protocol paxos\nnodes a b (c)');
     await until(() => lab.frame().rows.length === 2);
     await lab.act('propose 5 at a');
-    await until(async () => (await lab.clients())[0]?.standing === 'done');
+    await until(async () => (await lab.clients())[0]?.status === 'done');
     await until(() => lab.tables().some((frame) => /\b5\b/.test(lab.caption({ since: 0, frame }).headline)));
   });
 

@@ -32,7 +32,7 @@ export function linesOf({ lab, model }) {
 /** @param {HTMLElement} body @param {Scene} scene */
 export function drawRequests(body, scene) {
   const { requests, roles, parts } = scene.lab.setup;
-  const { rows, standing } = scene.model.frame;
+  const { rows, activeFaults } = scene.model.frame;
   const situation = { rows, lines: linesOf(scene), parts };
   const names = rows.filter(({ status }) => status === 'running').map(({ name }) => name);
   renderRequests(
@@ -44,7 +44,7 @@ export function drawRequests(body, scene) {
         takers: names.filter((name) => takes(parts, name, request.verb)),
       })),
       roles,
-      repeating: standing.filter(({ undo }) => scene.lab.parseAction(undo).verb === 'cancel'),
+      repeating: activeFaults.filter(({ undo }) => scene.lab.parseAction(undo).verb === 'cancel'),
       names,
       all: rows.map(({ name }) => name),
       latest: latestAnswer(scene),
@@ -72,9 +72,9 @@ function latestAnswer({ lab, model: { status, isPlaying }, redraw }) {
   const call = known.branch === branch && known.calls.findLast(({ askedFrame }) => askedFrame <= frame);
   if (!call) return 'The answer to a request appears here.';
   const request = `${call.words} at ${call.node}`;
-  if (call.standing === 'unheard') return `${request}: the node is down`;
+  if (call.status === 'unheard') return `${request}: the node is down`;
   if ((call.answeredFrame ?? Infinity) > frame) return `${request}: no answer yet${isPlaying ? '' : '. Press Play.'}`;
-  return `${request}: ${call.standing}${call.answer === '' ? '' : `, “${call.answer}”`}`;
+  return `${request}: ${call.status}${call.answer === '' ? '' : `, “${call.answer}”`}`;
 }
 
 /** The rows before a request of the user's; null once its effect has been found. @type {WeakMap<object, import('../../engine/messages.js').Row[] | null>} */

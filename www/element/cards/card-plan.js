@@ -35,7 +35,7 @@ export function describeCard(scene, { tables, mainCount, explanation }, index) {
     sharedColumns: indicesOf(setup, (index < mainCount && explanation?.columns) || []),
     isMain: index < mainCount,
     isFailure: table.frame === explanation?.frame,
-    isMistake: Boolean(table.instead),
+    isTurningPoint: Boolean(table.instead),
   };
   const frameSince = (/** @type {number} */ since) => withViolations(lab, lab.frame({ frame: table.frame, since }));
   const frame = frameSince(table.since);

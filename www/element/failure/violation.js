@@ -22,7 +22,7 @@ const summaries = new WeakMap();
  */
 export function violatedAt({ properties: cards }, { properties }) {
   return properties
-    .filter(({ standing }) => standing === 'broken')
+    .filter(({ status }) => status === 'broken')
     .map((violated) => {
       const { title = violated.id, help = '' } = cards.find(({ id }) => id === violated.id) ?? {};
       return { ...violated, title, help };

@@ -184,7 +184,7 @@ function branchesOf({ model: { status }, shown, forks }) {
         id: branch.id,
         name: branch.name,
         isRoot: branch.parent === null,
-        status: shown.isFree ? 'open' : (shown.verdicts.get(branch.id) ?? branch.outcome.standing),
+        status: shown.isFree ? 'open' : (shown.verdicts.get(branch.id) ?? branch.outcome.status),
         fork: { frame: first?.fork ?? 0, timeMs: forks.get(first?.id ?? -1) ?? 0 },
         end: { frame: branch.frames, timeMs: branch.endMs },
       };

@@ -116,7 +116,7 @@ async function beginStory(host, { text, src }, opened, written, signal) {
  */
 function dropStaleClaims({ setup, status }) {
   if (!ownPlugin(setup) || !(setup.parsed.finding || setup.parsed.steps)) return;
-  if (status().branches[0]?.outcome.standing !== 'holds') return;
+  if (status().branches[0]?.outcome.status !== 'holds') return;
   const summary = 'These steps led to a failure with other code.';
   setup.title = 'Replay of an earlier failure';
   setup.verdict = null;

@@ -35,8 +35,8 @@ export function createReflection({ host, lab, playback, emit, speak, link, isExp
    */
   function reflect({ status, frame, narrated, caption, isPlaying }, isSkimmed) {
     setAttribute(host, 'paused', !isPlaying);
-    const broken = frame.properties.filter((property) => property.standing === 'broken');
-    setAttribute(host, 'failed', (isExpected && status.outcome.standing === 'broken') || broken.length > 0);
+    const broken = frame.properties.filter((property) => property.status === 'broken');
+    setAttribute(host, 'failed', (isExpected && status.outcome.status === 'broken') || broken.length > 0);
     for (const property of broken) {
       const id = `${frame.branch}.${property.id}`;
       if (!failed.has(id))

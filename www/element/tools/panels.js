@@ -57,8 +57,8 @@ const SECTIONS = {
   links: {
     isOffered: (scene) => present(scene).length > 1 && isUnfolded(scene, 'links'),
     draw: (body, scene) => {
-      const { cuts, standing, network } = scene.model.frame;
-      const faults = standing.map(({ words }) => scene.lab.parseAction(words));
+      const { cuts, activeFaults, network } = scene.model.frame;
+      const faults = activeFaults.map(({ words }) => scene.lab.parseAction(words));
       renderLinks(body, { names: present(scene), cuts, ...linkOptions(faults, network) }, scene.send);
     },
   },
@@ -82,9 +82,9 @@ const SECTIONS = {
   // It fills itself once its code has loaded.
   'random-faults': { draw: (body, { send }) => body.firstChild || send({ do: 'random-faults' }) },
   faults: {
-    note: ({ model: { frame } }) => (frame.standing.length === 0 ? '' : `${frame.standing.length} active`),
+    note: ({ model: { frame } }) => (frame.activeFaults.length === 0 ? '' : `${frame.activeFaults.length} active`),
     draw: (body, scene) => {
-      const { standing: faults, params } = scene.model.frame;
+      const { activeFaults: faults, params } = scene.model.frame;
       const active = faults.map((fault) => ({ ...fault, undoVerb: scene.lab.parseAction(fault.undo).verb }));
       const names = { names: present(scene), up: named(scene, 'running'), down: named(scene, 'crashed', 'left') };
       const { kinds } = scene.lab.setup;

@@ -4,7 +4,7 @@ import { list } from '../../text/format.js';
 import { h, setText, show } from '../../view/dom.js';
 
 /** @typedef {import('../../engine/messages.js').Setup} Setup */
-/** @typedef {import('../../engine/messages.js').HuntAsked} HuntAsked */
+/** @typedef {import('../../engine/messages.js').SearchQuery} SearchQuery */
 
 /** The kinds of steps that a scope bounds, as [id, label]. Deliveries are unbounded. */
 const STEPS = /** @type {const} */ ([
@@ -36,7 +36,7 @@ const HERE = 'here';
  * @property {boolean[]} enabled - whether each rule is enabled
  * @property {boolean[]} atStart - the same before the first step
  * @property {Awaited<ReturnType<typeof import('../../run/homes.js').homeOf>>} own - what the protocol declares for the page
- * @property {() => Pick<HuntAsked, 'script' | 'moment'>} moment - returns the run's current position
+ * @property {() => Pick<SearchQuery, 'script' | 'moment'>} moment - returns the run's current position
  */
 
 /** A search's memory limit in MiB; null for the default. */
@@ -139,10 +139,10 @@ export function createForm() {
     },
     choose,
     kind: () => (goal.value === ALTERNATIVES ? 'alternatives' : 'search'),
-    /** @param {Shown} shown @returns {HuntAsked} */
+    /** @param {Shown} shown @returns {SearchQuery} */
     asked: ({ setup, moment }) => ({
       protocol: setup.protocol.key,
-      ...(from.value === HERE ? moment() : { opening: from.value }),
+      ...(from.value === HERE ? moment() : { startState: from.value }),
       off: [...new Set([rule.value, second.value].filter(Boolean))],
       properties: ['', REACH, ALTERNATIVES].includes(goal.value) ? [] : [goal.value],
       reach: goal.value === REACH ? reach.value.split(',').flatMap((words) => words.trim() || []) : [],

@@ -21,9 +21,9 @@ import { createForm } from './checker-form.js';
 import { download } from '../share/download.js';
 
 /** @typedef {import('../../engine/messages.js').Setup} Setup */
-/** @typedef {import('../../engine/messages.js').HuntAsked} HuntAsked */
-/** @typedef {import('../../engine/messages.js').HuntKnown} HuntKnown */
-/** @typedef {import('../../engine/messages.js').HuntFound} HuntFound */
+/** @typedef {import('../../engine/messages.js').SearchQuery} SearchQuery */
+/** @typedef {import('../../engine/messages.js').SearchStatus} SearchStatus */
+/** @typedef {import('../../engine/messages.js').Counterexample} Counterexample */
 /** @typedef {import('./checker-form.js').Shown} Shown */
 
 /** After this long, partial results are shown while the search continues. */
@@ -65,10 +65,10 @@ export function createChecker(options) {
   let shown = null;
   let stop = () => {};
 
-  /** @param {HuntAsked} asked @param {Search} search */
+  /** @param {SearchQuery} asked @param {Search} search */
   const startFailureSearch = (asked, search) => {
     const [draw, began] = [createResult(result, search), performance.now()];
-    /** @type {HuntKnown | null} */
+    /** @type {SearchStatus | null} */
     let known = null;
     const end = startSearch('search', asked, {
       hear: (now) => {
@@ -135,7 +135,7 @@ export function createChecker(options) {
  * Renders search results. The schedule is only re-rendered when a shorter one is found, so that it stays usable.
  * @param {HTMLElement} host
  * @param {Search} search
- * @returns {(known: HuntKnown) => void}
+ * @returns {(known: SearchStatus) => void}
  */
 function createResult(host, search) {
   const view = createSearchResult(h('h2'), search.play, { openSign: '… ', isUnfolded: true });
@@ -153,7 +153,7 @@ function createResult(host, search) {
     ' ',
     press('Play that run', () => search.play(other)),
   );
-  /** Updated separately, because the same schedule may be proved minimal later. @type {HuntKnown} */
+  /** Updated separately, because the same schedule may be proved minimal later. @type {SearchStatus} */
   let latest;
   host.replaceChildren(view.heading, schedule, view.body, purpose, others);
   return (known) => {
@@ -177,14 +177,14 @@ function createResult(host, search) {
 
 /**
  * Renders a result's steps and its action buttons.
- * @param {HuntFound} found
+ * @param {Counterexample} found
  * @param {Search} search
- * @param {() => HuntKnown} latest - returns the search's latest status
+ * @param {() => SearchStatus} latest - returns the search's latest status
  */
 function renderSchedule(found, search, latest) {
   const { play, compare, share, challenge, setup, parser, rules, showAlternatives } = search;
   const { property, lines, script } = found;
-  const item = (/** @type {HuntFound['lines'][number]} */ { words, sentence, without, before }) => {
+  const item = (/** @type {Counterexample['lines'][number]} */ { words, sentence, without, before }) => {
     const small = h('small', { text: `${without} ` });
     const line = h('li', {}, h('span', { text: sentence, title: words }), ' ', small);
     if (!before || !property) return line;
@@ -226,7 +226,7 @@ function createAlternatives(play) {
     if (!halt.hidden && list.children.length === 0) setText(summary, 'Stopped.');
     show(halt, false);
   };
-  /** @param {import('../../engine/messages.js').Road} alternative */
+  /** @param {import('../../engine/messages.js').Alternative} alternative */
   const item = (alternative) => {
     const [{ sign, words }, { found }] = [describeAlternative(alternative), alternative];
     const more = h('small', {}, `${words} `, found && press('Play that run', () => play(found.script), 'checker-link'));
@@ -234,7 +234,7 @@ function createAlternatives(play) {
   };
   return {
     stop,
-    /** @param {HTMLElement} host @param {HuntAsked} asked */
+    /** @param {HTMLElement} host @param {SearchQuery} asked */
     show: (host, asked) => {
       end();
       host.append(element);
@@ -247,7 +247,7 @@ function createAlternatives(play) {
           // The step was replaced by a shorter schedule.
           if (!element.isConnected) stop();
           setText(summary, describeAlternatives(map));
-          const searched = map.roads.filter((alternative) => alternative.ending !== null);
+          const searched = map.alternatives.filter((alternative) => alternative.ending !== null);
           list.append(...searched.slice(list.children.length).map(item));
         },
         fail: (message) => {

@@ -243,7 +243,7 @@ export async function takeSlides(page, scenario) {
 export function restart(page) {
   const { guide, element } = page.runs.shown();
   if (guide && 'tour' in guide) void takeTour(page, guide.tour);
-  else if (element.lab) void element.seek(element.lab.opening());
+  else if (element.lab) void element.seek(element.lab.initialFrame());
 }
 
 /** Continues the shown moment as a run without a script, with its tools. Back returns to the card. @param {Page} page */

@@ -42,8 +42,8 @@ function partsOf() {
 /**
  * A checker result and its search config.
  * @typedef {object} Find
- * @property {import('../../engine/messages.js').HuntFound} found
- * @property {import('../../engine/messages.js').HuntKnown['ending']} ending
+ * @property {import('../../engine/messages.js').Counterexample} found
+ * @property {import('../../engine/messages.js').SearchStatus['ending']} ending
  * @property {import('../../engine/messages.js').Setup} setup
  * @property {import('../../engine/messages.js').Parser} parser
  * @property {string[]} rules - the ids of the disabled rules

@@ -187,12 +187,12 @@ export function groupsOf({ listed, whyNoList, tours, missions, homes, ruleTitles
   ];
 }
 
-/** @param {import('../../engine/messages.js').ProtocolCard} protocol */
+/** @param {import('../../engine/messages.js').ProtocolEntry} protocol */
 function protocolEntry({ key, title, summary }) {
   return { id: PROTOCOL + key, words: title, search: key, about: summary };
 }
 
-/** @param {import('../../engine/messages.js').ProtocolCard} protocol */
+/** @param {import('../../engine/messages.js').ProtocolEntry} protocol */
 function realTimeEntry({ key, title }) {
   const about = 'Each node runs in a Web Worker, on real timers';
   return { id: REAL_TIME + key, words: `${title} in real time`, search: `${about} realtime`, about };

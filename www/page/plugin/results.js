@@ -18,7 +18,7 @@ const judged = new WeakMap();
 /** Cached, because each draw asks. @param {Lab} lab */
 function outcomeOf(lab) {
   const { branch, marks, outcome } = lab.status();
-  const extent = [branch, marks, outcome.standing, lab.actions().length].join();
+  const extent = [branch, marks, outcome.status, lab.actions().length].join();
   let known = judged.get(lab);
   if (known?.extent !== extent) {
     const failure = failureOf(lab);

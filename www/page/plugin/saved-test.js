@@ -13,7 +13,7 @@ const END = 'verdict    holds\n';
  */
 export function testOf(lab, failure) {
   const { parsed } = lab.setup;
-  const isExpected = lab.status().outcome.standing === 'broken';
+  const isExpected = lab.status().outcome.status === 'broken';
   if (!failure?.property || (parsed.finding && isExpected && lab.actions().length === 0)) {
     // The script as it was given also has the lines that this code skips.
     const script = parsed.finding && lab.actions().length === 0 ? parsed : lab.parseScript(branchScript(lab));

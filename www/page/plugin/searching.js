@@ -20,7 +20,7 @@ const LONGER = 4;
 async function firstFailing(scripts, plugin, signal) {
   for (const script of scripts) {
     const status = await withLab({ plugin, script, signal }, (lab) => lab.finish()).catch(() => null);
-    if (status?.outcome.standing === 'broken') return script;
+    if (status?.outcome.status === 'broken') return script;
   }
   return undefined;
 }

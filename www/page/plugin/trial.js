@@ -178,7 +178,7 @@ export async function tryOut(plugin, shown, signal) {
   return withLab({ plugin, script, seed: record.seed, signal }, async (lab) => {
     if (baseline) {
       comparisons.set(plugin, await compare(lab, baseline, selected, signal));
-    } else if (outcome.standing === 'holds' && outcome.expectations.length > 0 && record.actions.length === 0) {
+    } else if (outcome.status === 'holds' && outcome.expectations.length > 0 && record.actions.length === 0) {
       await replayUntil(lab, record, Math.max(endMs, lab.setup.endMs ?? 0), signal);
       lab.seek(lab.mainFailure() ?? frame);
     } else {

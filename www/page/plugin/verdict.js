@@ -17,7 +17,7 @@ const titleOf = (lab, id) => `“${lab.setup.properties.find((one) => one.id ===
 export function failureOf(lab) {
   const frame = lab.mainFailure();
   if (frame === undefined) return null;
-  const violated = propertiesAt(lab, frame).filter(({ standing }) => standing === 'broken');
+  const violated = propertiesAt(lab, frame).filter(({ status }) => status === 'broken');
   const [latest] = violated.toSorted((one, other) => (other.frame ?? 0) - (one.frame ?? 0));
   return { frame, timeMs: lab.failure(frame)?.timeMs ?? lab.status().endMs, property: latest?.id ?? null };
 }
@@ -25,16 +25,16 @@ export function failureOf(lab) {
 /** @param {Lab} lab @param {Failure} failure */
 function hasRecovered(lab, { property }) {
   const { outcome, frames } = lab.status();
-  const holds = propertiesAt(lab, frames).some(({ id, standing }) => id === property && standing === 'holds');
-  return holds && outcome.standing === 'holds' && lab.setup.parsed.finding !== null;
+  const holds = propertiesAt(lab, frames).some(({ id, status }) => id === property && status === 'holds');
+  return holds && outcome.status === 'holds' && lab.setup.parsed.finding !== null;
 }
 
 /** Why a run without a failure says nothing about a property; empty if it does. @param {Lab} lab @param {string} id */
 function doubtAbout(lab, id) {
-  const standing = propertiesAt(lab, lab.status().frames).find((one) => one.id === id)?.standing;
-  if (standing === undefined) return `The code no longer has the property ${titleOf(lab, id)}.`;
-  if (standing === 'unchecked') return `${titleOf(lab, id)} could not be checked.`;
-  return standing === 'open' ? `${titleOf(lab, id)} does not hold yet, and its deadline has not passed.` : '';
+  const status = propertiesAt(lab, lab.status().frames).find((one) => one.id === id)?.status;
+  if (status === undefined) return `The code no longer has the property ${titleOf(lab, id)}.`;
+  if (status === 'unchecked') return `${titleOf(lab, id)} could not be checked.`;
+  return status === 'open' ? `${titleOf(lab, id)} does not hold yet, and its deadline has not passed.` : '';
 }
 
 /**
@@ -64,8 +64,8 @@ export function judge(lab, failure, comparison) {
     const text = `${what} at step ${stepOf(failure.frame, lab.startFrame())}. ${difference}`;
     return { kind: 'fails', title: 'This run fails differently', text };
   }
-  const { standing, expectations } = lab.status().outcome;
-  if (!before && (standing !== 'holds' || expectations.length === 0))
+  const { status, expectations } = lab.status().outcome;
+  if (!before && (status !== 'holds' || expectations.length === 0))
     return { kind: 'open', title: 'No failure so far', text: '' };
   const title = before ? 'This run now holds' : 'This run holds';
   return { kind: 'holds', title, text: `${difference} Other runs may still fail.`.trim() };

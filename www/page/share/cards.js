@@ -113,7 +113,7 @@ function tableCard(scene, series, index) {
     failingNode: failingNode(frame),
     sides: plan.sides,
     cuts: plan.cuts,
-    standing: frame.standing,
+    activeFaults: frame.activeFaults,
     network: frame.network,
     connections: throughHubs([...connectionsOf(links, frame.rows), ...lines], frame.rows, hub),
     hasNamedMessages: named.length > 0,

@@ -7,7 +7,7 @@
  */
 
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
-/** @typedef {import('../../engine/messages.js').Standing} Standing */
+/** @typedef {import('../../engine/messages.js').PropertyResult} PropertyResult */
 /** @typedef {Pick<import('../../engine/messages.js').Lab, 'frame'>} Lab */
 /** @typedef {Frame['rows'][number]['cells'][number]} Cell */
 
@@ -39,7 +39,7 @@ function holdsStill(was, now) {
  * marks only a `part` of them, or none.
  * @param {Lab} lab
  * @param {Frame} frame
- * @param {Standing} violated
+ * @param {PropertyResult} violated
  * @returns {'shown' | 'changed' | 'part'}
  */
 function evidenceOf(lab, frame, { id, words, frame: since }) {
@@ -47,7 +47,7 @@ function evidenceOf(lab, frame, { id, words, frame: since }) {
   const first = firstFrame(lab, frame.branch, since);
   const was = first.properties.find((property) => property.id === id);
   // A property that had time to recover is about the present, and so is one that has been found violated in a new way.
-  if (was?.standing !== 'broken' || was.words !== words) return 'shown';
+  if (was?.status !== 'broken' || was.words !== words) return 'shown';
   // At the first frame, an assertion may have marked other columns too.
   const isMarked = (/** @type {number} */ column) => frame.rows.some(({ cells }) => cells[column]?.isFailed);
   const witnesses = first.rows
@@ -64,7 +64,7 @@ function evidenceOf(lab, frame, { id, words, frame: since }) {
  * Whether a property was violated before a frame, which no longer shows that.
  * @param {Lab} lab
  * @param {Frame} frame - a frame of the shown branch
- * @param {Standing} violated - one of its violated properties
+ * @param {PropertyResult} violated - one of its violated properties
  */
 export function isPast(lab, frame, violated) {
   return evidenceOf(lab, frame, violated) !== 'shown';
@@ -79,7 +79,7 @@ export function isPast(lab, frame, violated) {
  */
 export function withoutPastMarks(lab, frame) {
   if (frame.mark === 'failure' || !frame.rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed))) return frame;
-  const violated = frame.properties.filter(({ standing }) => standing === 'broken');
+  const violated = frame.properties.filter(({ status }) => status === 'broken');
   if (violated.length === 0 || violated.some((one) => evidenceOf(lab, frame, one) !== 'part')) return frame;
   const rows = frame.rows.map((row) => ({ ...row, cells: row.cells.map((cell) => ({ ...cell, isFailed: false })) }));
   return { ...frame, rows };

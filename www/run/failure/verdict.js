@@ -7,7 +7,7 @@ import { stepOf } from '../play/step-number.js';
 import { list } from '../../text/format.js';
 
 /** @typedef {import('../../engine/messages.js').Outcome} Outcome */
-/** @typedef {import('../../engine/messages.js').Standing} Standing */
+/** @typedef {import('../../engine/messages.js').PropertyResult} PropertyResult */
 /** @typedef {import('../../engine/messages.js').Setup} Setup */
 /** @typedef {{status: 'open' | 'holds' | 'broken', words: string, frame: number | null}} Verdict */
 
@@ -17,14 +17,13 @@ const NAMED_MAX = 2;
 /**
  * The earliest frame with a failed expectation or a violated property.
  * @param {Pick<Outcome, 'frame'>} outcome
- * @param {readonly Pick<Standing, 'standing' | 'frame'>[]} properties - from any number of frames
+ * @param {readonly Pick<PropertyResult, 'status' | 'frame'>[]} properties - from any number of frames
  * @returns {number | null}
  */
 function firstFailure(outcome, properties) {
-  const frames = [
-    outcome.frame,
-    ...properties.map(({ standing, frame }) => (standing === 'broken' ? frame : null)),
-  ].filter((frame) => frame !== null);
+  const frames = [outcome.frame, ...properties.map(({ status, frame }) => (status === 'broken' ? frame : null))].filter(
+    (frame) => frame !== null,
+  );
   return frames.length === 0 ? null : Math.min(...frames);
 }
 
@@ -32,8 +31,8 @@ function firstFailure(outcome, properties) {
  * @param {object} run
  * @param {Pick<Setup, 'parsed' | 'verdict' | 'properties'>} run.setup
  * @param {Outcome} run.outcome
- * @param {readonly Standing[]} run.now - the properties at the shown frame
- * @param {readonly Standing[]} run.last - the properties at the last frame of the branch
+ * @param {readonly PropertyResult[]} run.now - the properties at the shown frame
+ * @param {readonly PropertyResult[]} run.last - the properties at the last frame of the branch
  * @param {boolean} run.isFree - the run has no expectations, so only the current frame counts
  * @param {boolean} run.isScript - the branch is the script's own run
  * @param {boolean} [run.isChanged] - the user has changed the run, so its assertions do not judge it
@@ -54,43 +53,43 @@ export function verdictOf({
   failure,
   isAssertionAt,
 }) {
-  const titleOf = (/** @type {Standing} */ { id }) =>
+  const titleOf = (/** @type {PropertyResult} */ { id }) =>
     setup.properties.find((property) => property.id === id)?.title ?? id;
   const seen = isFree ? now : [...now, ...last];
-  const broken = [...new Set(seen.filter((one) => one.standing === 'broken').map(titleOf))];
-  const isMeasured = !isFree && !isChanged && (outcome.expectations.length > 0 || outcome.standing === 'broken');
+  const broken = [...new Set(seen.filter((one) => one.status === 'broken').map(titleOf))];
+  const isMeasured = !isFree && !isChanged && (outcome.expectations.length > 0 || outcome.status === 'broken');
   const first = firstFailure(isMeasured ? outcome : { frame: null }, seen);
   // A graver failure may follow a failed assertion, and a property has time to recover before it counts as violated.
   const frame = first === null ? null : Math.max(first, (isScript && !isChanged) || isFree ? (failure ?? 0) : 0);
   const step = stepOf(frame ?? 0, start);
-  if (isMeasured && outcome.standing === 'broken') {
+  if (isMeasured && outcome.status === 'broken') {
     const kind = (isAssertionAt?.(frame ?? 0) ?? frame === outcome.frame) ? 'an assertion' : 'an invariant';
     return { status: 'broken', words: `${kind} fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
   }
   if (broken.length > 0) {
     const names = broken.length > NAMED_MAX ? `${broken.length} properties` : list(broken);
-    const but = isMeasured && outcome.standing === 'holds' ? 'assertions passed, but ' : '';
+    const but = isMeasured && outcome.status === 'holds' ? 'assertions passed, but ' : '';
     return {
       status: 'broken',
       words: `${but}${names} failed at step ${step}`,
       frame,
     };
   }
-  if (isMeasured && outcome.standing === 'open') return { status: 'open', words: 'no failure so far', frame: null };
+  if (isMeasured && outcome.status === 'open') return { status: 'open', words: 'no failure so far', frame: null };
   if (isMeasured)
     return {
-      status: outcome.standing,
-      words: `works${declared(setup, outcome.standing, isScript)}`,
+      status: outcome.status,
+      words: `works${declared(setup, outcome.status, isScript)}`,
       frame: null,
     };
-  const open = now.filter((one) => one.standing === 'open');
+  const open = now.filter((one) => one.status === 'open');
   if (open.length > 0)
     return {
       status: 'open',
       words: `${open.map(titleOf).slice(0, NAMED_MAX).join(', ')}: not yet`,
       frame: null,
     };
-  const unchecked = now.filter((one) => one.standing === 'unchecked').map(titleOf);
+  const unchecked = now.filter((one) => one.status === 'unchecked').map(titleOf);
   if (unchecked.length === now.length) return { status: 'open', words: 'nothing to check', frame: null };
   return {
     status: 'holds',
@@ -119,6 +118,6 @@ function declared({ parsed, verdict }, status, isScript) {
  * Whether all expectations are decided.
  * @param {import('../../engine/messages.js').Outcome} outcome
  */
-export function isDecided({ standing, expectations }) {
-  return standing !== 'open' && expectations.every((one) => one.standing !== 'open');
+export function isDecided({ status, expectations }) {
+  return status !== 'open' && expectations.every((one) => one.status !== 'open');
 }

@@ -25,7 +25,7 @@ export function withoutChecker(isOwnPlugin) {
     observe({ phase, properties }) {
       const isHealed = phase === 'ended' || phase === 'quiet';
       const everViolated = properties.filter(({ violatedAt }) => violatedAt !== null);
-      const brokenAfterHealing = isHealed ? everViolated.filter(({ standing }) => standing === 'broken') : [];
+      const brokenAfterHealing = isHealed ? everViolated.filter(({ status }) => status === 'broken') : [];
       const violated = isOwnPlugin ? brokenAfterHealing : everViolated;
       const [first] = violated.sort((one, other) => Number(one.violatedAt) - Number(other.violatedAt));
       if (first) {
@@ -36,7 +36,7 @@ export function withoutChecker(isOwnPlugin) {
         });
         return true;
       }
-      const isSettled = properties.every(({ standing }) => standing !== 'open' && standing !== 'broken');
+      const isSettled = properties.every(({ status }) => status !== 'open' && status !== 'broken');
       return phase === 'healed' ? isSettled : phase !== 'faults';
     },
     advance: () => true,

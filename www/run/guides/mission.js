@@ -34,8 +34,8 @@ export function missionScript({ title, script, goal, show }, isShown = false) {
 
 /**
  * Turns a counterexample into a mission: the same script without the counterexample's steps, whose count is par.
- * @param {import('../../engine/messages.js').HuntFound} found - a result that violates a property
- * @param {import('../../engine/messages.js').HuntKnown['ending']} ending
+ * @param {import('../../engine/messages.js').Counterexample} found - a result that violates a property
+ * @param {import('../../engine/messages.js').SearchStatus['ending']} ending
  * @param {import('../../engine/messages.js').Parser} parser
  * @returns {Omit<Mission, 'title' | 'text' | 'hints' | 'because'>}
  */
@@ -106,14 +106,14 @@ export function followMission(lab, mission) {
     return found;
   };
   const isBroken = (/** @type {number} */ branch, /** @type {number} */ frame) =>
-    look(branch, frame).properties.some(({ id, standing }) => id === property && standing === 'broken');
+    look(branch, frame).properties.some(({ id, status }) => id === property && status === 'broken');
 
   return () => {
     const { branch, branches, frame, outcome } = lab.status();
     const marks = eachAction(lab.marks(0)).filter((mark) => mark.frame <= frame);
     const failure = marks.find((mark) => mark.kind === 'failure' && isBroken(branch, mark.frame))?.frame;
     const [wanted] = outcome.expectations;
-    const decided = wanted?.standing === 'holds' ? (wanted.frame ?? frame) : Infinity;
+    const decided = wanted?.status === 'holds' ? (wanted.frame ?? frame) : Infinity;
     const end = property === null ? decided : (failure ?? Infinity);
     const last = Math.min(end, frame);
     const { after = 0 } = mission;

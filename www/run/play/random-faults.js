@@ -79,7 +79,7 @@ export function defaultAmounts({ tolerates }) {
 export function brokenAt(lab, frame) {
   return lab
     .frame({ frame })
-    .properties.filter(({ standing }) => standing === 'broken')
+    .properties.filter(({ status }) => status === 'broken')
     .map(({ id }) => id);
 }
 
@@ -157,9 +157,9 @@ async function runThrough(session, ...[lab, { seed, forMs }, signal, onProgress]
     for (const mark of marks.toReversed()) for (const id of violatedAt(lab, mark)) violations.set(id, mark);
     run.faults += marks.filter(({ kind }) => kind === 'fault').length;
     run.frames = after.frames;
-    run.properties = lab.frame({ frame: after.frames }).properties.map(({ id, standing }) => {
+    run.properties = lab.frame({ frame: after.frames }).properties.map(({ id, status }) => {
       const title = lab.setup.properties.find((one) => one.id === id)?.title ?? id;
-      return { id, title, standing, violatedAt: violations.get(id)?.frame ?? null };
+      return { id, title, status, violatedAt: violations.get(id)?.frame ?? null };
     });
   } while (!session.observe(run));
   const { property } = session.conclusion();
@@ -177,10 +177,10 @@ async function runThrough(session, ...[lab, { seed, forMs }, signal, onProgress]
  * @param {{frames: number, isQuiet: boolean}} status
  */
 function endingOf(lab, { frames, isQuiet }) {
-  const { standing, network, cuts, rows } = lab.frame({ frame: frames });
+  const { activeFaults, network, cuts, rows } = lab.frame({ frame: frames });
   const isLossy = network.some(({ id, value }) => id === 'loss' && Number.parseFloat(String(value)) > 0);
   const isNodeAway = rows.some(({ status }) => status === 'crashed' || status === 'paused');
-  if (isLossy || isNodeAway || cuts.length > 0 || standing.some(({ node }) => node === '')) return 'impaired';
+  if (isLossy || isNodeAway || cuts.length > 0 || activeFaults.some(({ node }) => node === '')) return 'impaired';
   return isQuiet ? 'quiet' : 'ended';
 }
 
@@ -306,7 +306,7 @@ export async function shrinkFaults(open, plan, signal, onProgress) {
     const lab = await open(scriptOf({ ...plan, faults }, ''));
     try {
       const { frames, outcome } = await lab.finish();
-      if (plan.isLasting) return outcome.standing === 'broken';
+      if (plan.isLasting) return outcome.status === 'broken';
       if (!brokenAt(lab, frames).includes(plan.property)) return false;
       endMs = (lab.marks(0).findLast(({ kind }) => kind === 'failure')?.timeMs ?? plan.endMs) + 1;
       return true;

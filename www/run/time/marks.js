@@ -17,7 +17,7 @@ export function createMarks(lab) {
   let marks = [];
   return (status) => {
     // An assertion can fail at a frame that has long been recorded.
-    const failed = status.outcome.expectations.map(({ standing, frame }) => (standing === 'broken' ? frame : ''));
+    const failed = status.outcome.expectations.map(({ status, frame }) => (status === 'broken' ? frame : ''));
     const now = `${status.branch}:${failed}`;
     if (now !== run) [run, frames, marks] = [now, -1, []];
     if (status.frames === frames && status.marks === marks.length) return marks;

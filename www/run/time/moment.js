@@ -44,7 +44,7 @@ export async function toMoment(lab, words, signal) {
     return seekUntil(lab, moment.value, lab.setup.endMs ?? CONDITION_TIMEOUT_MS, signal);
   }
   if (moment.kind === 'frame' || moment.kind === 'opening') {
-    const frame = moment.kind === 'frame' ? moment.value : lab.opening();
+    const frame = moment.kind === 'frame' ? moment.value : lab.initialFrame();
     await runTo(lab, frame, signal);
     return lab.seek(frame).frame === frame;
   }

@@ -47,13 +47,13 @@ export function conflictsOf({ calls, witnesses = [] }) {
 }
 
 /** The outcome of a request, as text. @param {ClientCall} call */
-function fateOf({ standing, answer, fits }) {
-  if (standing === 'open') return 'no answer yet';
-  if (standing === 'unheard') return 'the node was down';
+function fateOf({ status, answer, fits }) {
+  if (status === 'open') return 'no answer yet';
+  if (status === 'unheard') return 'the node was down';
   const why = answer === '' ? '' : `: ${answer}`;
-  if (standing === 'unknown') return `outcome unknown${why}`;
+  if (status === 'unknown') return `outcome unknown${why}`;
   const result = EMPTY.includes(answer) ? 'empty value' : answer;
-  const text = standing === 'refused' ? `refused${why}` : result;
+  const text = status === 'refused' ? `refused${why}` : result;
   return fits ? text : `${text}, which no order explains`;
 }
 
@@ -93,7 +93,7 @@ export function renderClients(host, data, send) {
   if (calls === null) return;
   const span = { first: page.first, last: Math.max(1, frames) };
   lanes.style.setProperty('--now', `${percentOf(frame, span).toFixed(2)}%`);
-  const drawn = `${branch}.${frames}.${calls.map(({ standing }) => standing).join()}.${conflicts.length}`;
+  const drawn = `${branch}.${frames}.${calls.map(({ status }) => status).join()}.${conflicts.length}`;
   once(lanes, drawn, () => {
     keep(
       lanes,
@@ -180,7 +180,7 @@ function laneOf({ title, own }, { span, faults, clock, conflicts }, send) {
     const summaryText = `${call.words}: ${fateOf(call)}`;
     const when = `${clock(call.askedMs)}${call.answeredMs === null ? '' : ` to ${clock(call.answeredMs)}`}`;
     const isConflict = conflicts.includes(call);
-    const look = `call ${call.standing} ${place.side}${call.fits ? '' : ' misfit'}${isConflict ? ' conflict' : ''}`;
+    const look = `call ${call.status} ${place.side}${call.fits ? '' : ' misfit'}${isConflict ? ' conflict' : ''}`;
     const bar = button(
       send,
       { do: 'seek', frame: call.answeredFrame ?? call.askedFrame },

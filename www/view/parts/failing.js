@@ -8,7 +8,7 @@
  * @returns {number | undefined}
  */
 export function failingNode({ frame, rows, properties = [] }) {
-  const isViolation = properties.some((one) => one.standing === 'broken' && one.frame === frame);
+  const isViolation = properties.some((one) => one.status === 'broken' && one.frame === frame);
   if (!isViolation || rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed))) return undefined;
   return rows.find(({ acted }) => acted)?.node;
 }

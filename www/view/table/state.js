@@ -277,7 +277,7 @@ function drawSequences(state) {
   const { frame, setup, card } = state.data;
   if (state.paged?.frame !== `${frame.branch}.${frame.frame}`) state.paged = null;
   Object.assign(state, { sequences: new Map(), window: undefined });
-  const isViolated = frame.mark === 'failure' || frame.properties.some(({ standing }) => standing === 'broken');
+  const isViolated = frame.mark === 'failure' || frame.properties.some(({ status }) => status === 'broken');
   for (const [place, slot] of state.slots.entries()) {
     if (slot.kind !== 'sequence') continue;
     const look =

@@ -5,9 +5,9 @@
 
 import { button, h, icon, keep, once, show } from '../dom.js';
 
-/** @typedef {import('../../engine/messages.js').Standing} Standing */
+/** @typedef {import('../../engine/messages.js').PropertyResult} PropertyResult */
 /** @typedef {import('../dom.js').Send} Send */
-/** @typedef {{title: string, help: string} & Pick<Standing, 'standing' | 'words' | 'frame'>} Check */
+/** @typedef {{title: string, help: string} & Pick<PropertyResult, 'status' | 'words' | 'frame'>} Check */
 
 const SIGNS = /** @type {const} */ ({ open: 'more', holds: 'tick', broken: 'cross', unchecked: 'ring' });
 const INVARIANT = { open: 'not yet', holds: 'holds', broken: 'violated', unchecked: 'not checked' };
@@ -16,7 +16,7 @@ const ASSERTION = { open: 'pending', holds: 'passed', broken: 'failed', unchecke
 /**
  * @typedef {object} ChecksData
  * @property {{id: string, title: string, help: string}[]} properties
- * @property {Standing[]} statuses - theirs, at the shown frame
+ * @property {PropertyResult[]} statuses - theirs, at the shown frame
  * @property {import('../../engine/messages.js').Outcome['expectations']} expectations
  * @property {() => readonly string[]} requirements - each expectation as a sentence
  * @property {boolean} isAlone - the drawer has nothing else, so it starts unfolded
@@ -39,8 +39,8 @@ export function renderChecks(host, data, send) {
   const checks = invariantsOf(data);
   const words = summaryOf(checks, data.expectations);
   once(summary, words.text, () => {
-    summary.className = words.standing;
-    summary.replaceChildren(icon(SIGNS[words.standing]), words.text, icon('down'));
+    summary.className = words.status;
+    summary.replaceChildren(icon(SIGNS[words.status]), words.text, icon('down'));
   });
   if (!host.open) return;
   drawChecks(invariants, checks, INVARIANT, send);
@@ -51,12 +51,12 @@ export function renderChecks(host, data, send) {
 /** The violated ones come first. @param {ChecksData} data @returns {Check[]} */
 function invariantsOf({ properties, statuses }) {
   const checks = properties.map(({ id, title, help }) => {
-    const { standing = 'open', words = '', frame = null } = statuses.find((one) => one.id === id) ?? {};
+    const { status = 'open', words = '', frame = null } = statuses.find((one) => one.id === id) ?? {};
     // Only a violation is explained in the list, so that its height is stable while the run plays.
-    const isViolated = standing === 'broken';
-    return { title, help: isViolated ? help : `${help} ${words}`, standing, words: isViolated ? words : '', frame };
+    const isViolated = status === 'broken';
+    return { title, help: isViolated ? help : `${help} ${words}`, status, words: isViolated ? words : '', frame };
   });
-  return [...new Set([...checks.filter(({ standing }) => standing === 'broken'), ...checks])];
+  return [...new Set([...checks.filter(({ status }) => status === 'broken'), ...checks])];
 }
 
 /** @param {ChecksData} data @returns {Check[]} */
@@ -65,23 +65,22 @@ function assertionsOf({ expectations, requirements }) {
   return expectations.map((one, index) => ({
     ...one,
     title: sentences[index]?.replace(/\.$/, '') ?? one.text,
-    words: one.standing === 'broken' ? one.words : '',
+    words: one.status === 'broken' ? one.words : '',
     help: `Line ${one.line} of the script: expect ${one.text}`,
   }));
 }
 
-/** @param {Check[]} invariants @param {ChecksData['expectations']} assertions @returns {{standing: Check['standing'], text: string}} */
+/** @param {Check[]} invariants @param {ChecksData['expectations']} assertions @returns {{status: Check['status'], text: string}} */
 function summaryOf(invariants, assertions) {
-  const broken = (/** @type {{standing: string}[]} */ all) =>
-    all.filter(({ standing }) => standing === 'broken').length;
+  const broken = (/** @type {{status: string}[]} */ all) => all.filter(({ status }) => status === 'broken').length;
   const [violated, failed] = [broken(invariants), broken(assertions)];
   if (violated > 0)
-    return { standing: 'broken', text: `${violated} ${violated === 1 ? 'invariant is' : 'invariants are'} violated` };
+    return { status: 'broken', text: `${violated} ${violated === 1 ? 'invariant is' : 'invariants are'} violated` };
   if (failed > 0)
-    return { standing: 'broken', text: `${failed} ${failed === 1 ? 'assertion fails' : 'assertions fail'}` };
-  if (invariants.length === 0) return { standing: 'unchecked', text: 'There are no invariants to check' };
-  const isEach = invariants.every(({ standing }) => standing === 'holds');
-  return { standing: 'holds', text: isEach ? 'All invariants hold' : 'No invariant is violated' };
+    return { status: 'broken', text: `${failed} ${failed === 1 ? 'assertion fails' : 'assertions fail'}` };
+  if (invariants.length === 0) return { status: 'unchecked', text: 'There are no invariants to check' };
+  const isEach = invariants.every(({ status }) => status === 'holds');
+  return { status: 'holds', text: isEach ? 'All invariants hold' : 'No invariant is violated' };
 }
 
 /** @param {Element} list @param {Check[]} checks @param {typeof INVARIANT} statuses @param {Send} send */
@@ -91,24 +90,24 @@ function drawChecks(list, checks, statuses, send) {
     checks,
     (_, index) => index,
     () => h('li'),
-    (item, { title, help, standing, words, frame }) => {
-      const failedAt = standing === 'broken' ? frame : null;
-      once(item, `${title}${help}${standing}${words}${failedAt}`, () => {
-        Object.assign(item, { className: standing, title: help });
+    (item, { title, help, status, words, frame }) => {
+      const failedAt = status === 'broken' ? frame : null;
+      once(item, `${title}${help}${status}${words}${failedAt}`, () => {
+        Object.assign(item, { className: status, title: help });
         const text = h(
           'span',
           {},
           h('span', { class: 'check-title', text: title }),
           h('span', {
-            class: standing === 'holds' ? 'check-status visually-hidden' : 'check-status',
-            text: ` (${statuses[standing]})`,
+            class: status === 'holds' ? 'check-status visually-hidden' : 'check-status',
+            text: ` (${statuses[status]})`,
           }),
           words === '' ? ' ' : h('span', { class: 'words', text: ` ${words} ` }),
           failedAt === null
             ? null
             : button(send, { do: 'seek', frame: failedAt }, { class: 'link', text: 'Go to that step' }),
         );
-        item.replaceChildren(icon(SIGNS[standing]), text);
+        item.replaceChildren(icon(SIGNS[status]), text);
       });
     },
   );

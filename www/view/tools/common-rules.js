@@ -4,7 +4,7 @@ import { h, keep } from '../dom.js';
 
 /**
  * @param {HTMLElement} host
- * @param {(import('../../engine/messages.js').RuleCard & {isOn: boolean})[]} rules
+ * @param {(import('../../engine/messages.js').RuleInfo & {isOn: boolean})[]} rules
  * @param {import('../dom.js').Send} send
  */
 export function renderCommonRules(host, rules, send) {

@@ -5,11 +5,11 @@
 import { button, h, keep, onPress, setText, show } from '../dom.js';
 
 /** @typedef {import('../dom.js').Send} Send */
-/** @typedef {import('../../engine/messages.js').StandingFault} StandingFault */
+/** @typedef {import('../../engine/messages.js').ActiveFault} ActiveFault */
 
 /**
  * @typedef {object} FaultsData
- * @property {(StandingFault & {undoVerb: string})[]} active
+ * @property {(ActiveFault & {undoVerb: string})[]} active
  * @property {string[]} names - the nodes that have not left
  * @property {string[]} up - the running nodes
  * @property {string[]} down - the nodes that have crashed or left

@@ -9,7 +9,7 @@ import { button, h, keep, onPress, setText, show } from '../dom.js';
 /** `takers` are the running nodes that take it. @typedef {{line: string, title: string, help: string, pieces: Piece[], takers: string[]}} RequestForm */
 /** @typedef {HTMLInputElement | HTMLSelectElement} Field */
 /** @typedef {import('../dom.js').Send} Send */
-/** @typedef {import('../../engine/messages.js').StandingFault} StandingFault */
+/** @typedef {import('../../engine/messages.js').ActiveFault} ActiveFault */
 /** @typedef {{names: string[], roles: string[]}} Targets */
 
 /**
@@ -18,7 +18,7 @@ import { button, h, keep, onPress, setText, show } from '../dom.js';
  * @property {string[]} names - the names of the running nodes
  * @property {string[]} all - the names of all nodes that ever existed
  * @property {string[]} [roles] - the roles that a request can target instead of a node
- * @property {StandingFault[]} [repeating] - the requests that are repeating
+ * @property {ActiveFault[]} [repeating] - the requests that are repeating
  * @property {string} latest - the latest request and its answer
  */
 
@@ -112,7 +112,7 @@ function replaceKeepingInput(host, children) {
 
 /**
  * @param {HTMLElement} list
- * @param {StandingFault[]} repeating
+ * @param {ActiveFault[]} repeating
  * @param {Send} send
  */
 function renderRepeating(list, repeating, send) {

@@ -4,13 +4,13 @@
 
 import { button, h, keep, onPress, setAttribute, setText, show } from '../dom.js';
 
-/** @typedef {import('../../engine/messages.js').RuleCard} RuleCard */
+/** @typedef {import('../../engine/messages.js').RuleInfo} RuleInfo */
 /** @typedef {import('../../engine/messages.js').RuleResult} RuleResult */
 /** @typedef {import('../dom.js').Send} Send */
 
 /**
  * @typedef {object} RulesData
- * @property {RuleCard[]} rules
+ * @property {RuleInfo[]} rules
  * @property {boolean[]} enabled
  * @property {string} words - the enabled rules, in a sentence
  * @property {boolean[]} baseline - the scenario's rule set
@@ -148,7 +148,7 @@ function filterRules(host) {
 
 /**
  * @param {HTMLElement} item
- * @param {RuleCard} rule
+ * @param {RuleInfo} rule
  * @param {RulesData} data
  */
 function drawRule(item, rule, { rules, enabled, baseline, fixedBy, fixedWithout }) {
@@ -209,7 +209,7 @@ function drawTours(item, tours, send) {
 }
 
 /**
- * @param {RuleCard} rule
+ * @param {RuleInfo} rule
  * @param {Send} send
  */
 function makeRule(rule, send) {

@@ -92,7 +92,7 @@ fn cluster_of(Start { point, config, is_ordered, .. }: &Start) -> Option<WalkClu
     Some(WalkCluster {
         nodes: world.roster().ids().map(node).collect(),
         rules: (0..Erased::rule_count(world.rules())).map(|index| Erased::is_on(world.rules(), index)).collect(),
-        params: Erased::param_cards(world.params()).into_iter().map(|param| (param.id, param.value)).collect(),
+        params: Erased::param_infos(world.params()).into_iter().map(|param| (param.id, param.value)).collect(),
         requests,
         properties,
         now_ms: point.at_once_ms(),

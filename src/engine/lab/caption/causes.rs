@@ -19,7 +19,7 @@ use crate::world::Action;
 
 /// How many steps before the headline are searched.
 const STEPS_BACK_MAX: usize = 160;
-/// How many causes are followed, including those that are not told.
+/// How many causes are followed, including those that the caption omits.
 const LINKS_MAX: usize = 12;
 /// A cause has about seven words, and about 30 words are read at a glance. The first action comes on top.
 const CAUSES_MAX: usize = 3;
@@ -71,7 +71,7 @@ pub(super) fn trace(timeline: &mut Timeline<Erased>, interval: &Found, lead: &Cl
     });
     let Some(&first) = start.first() else { return Past::default() };
     let mut chain =
-        Chain { found, interval, told: vec![around(&found.items, first, &start)], repair: None, omitted: None };
+        Chain { found, interval, clauses: vec![around(&found.items, first, &start)], repair: None, omitted: None };
     chain.follow();
     chain.into_past(origin.is_some())
 }
@@ -101,7 +101,7 @@ struct Chain<'a> {
     /// The steps since the previous table.
     interval: &'a Found,
     /// The headline, and then ever earlier causes.
-    told: Vec<Clause>,
+    clauses: Vec<Clause>,
     /// The item of a repair without which a message of the chain would not have arrived.
     repair: Option<usize>,
     /// The next cause, if it precedes the previous table. The picture still shows its messages that have arrived since.
@@ -111,7 +111,7 @@ struct Chain<'a> {
 impl Chain<'_> {
     fn follow(&mut self) {
         let items = &self.found.items;
-        let mut effects = self.told[0].members.clone();
+        let mut effects = self.clauses[0].members.clone();
         for _ in 0..LINKS_MAX {
             self.repair = self.repair.or_else(|| self.repair_before(&items[effects[0]]));
             let Some(cause) = cause_of(self.found, effects[0]) else { break };
@@ -125,27 +125,27 @@ impl Chain<'_> {
             }
             let clause = with_peers(self.found, cause, &effects, self.interval.since);
             effects.clone_from(&clause.members);
-            if self.is_worth_telling(item) {
-                self.told.push(clause);
+            if self.is_worth_describing(item) {
+                self.clauses.push(clause);
             }
         }
-        let first = &items[self.told[0].members[0]];
-        let is_bare = self.told.len() == 1 && first.origin != Origin::Input && !has_reason(first);
+        let first = &items[self.clauses[0].members[0]];
+        let is_bare = self.clauses.len() == 1 && first.origin != Origin::Input && !has_reason(first);
         let mut inputs = self.found.items_at(first.fact.frame).filter(|index| items[*index].origin == Origin::Input);
         if is_bare
             && self.repair.is_none()
             && first.importance != Importance::Routine
             && let Some(input) = inputs.next()
         {
-            self.told.push(around(items, input, &[]));
+            self.clauses.push(around(items, input, &[]));
         }
     }
 
-    fn is_worth_telling(&self, item: &Item) -> bool {
+    fn is_worth_describing(&self, item: &Item) -> bool {
         let items = &self.found.items;
-        let effect = &items[self.told[self.told.len() - 1].members[0]];
+        let effect = &items[self.clauses[self.clauses.len() - 1].members[0]];
         let is_timer = self.found.step(item.fact.frame).is_some_and(|it| matches!(it.step.action, Action::Fire { .. }));
-        if item.phrase.is_aside || self.told.iter().any(|clause| items[clause.members[0]].kind == item.kind) {
+        if item.phrase.is_aside || self.clauses.iter().any(|clause| items[clause.members[0]].kind == item.kind) {
             return false;
         }
         if item.origin == Origin::Input {
@@ -178,27 +178,27 @@ impl Chain<'_> {
     /// Keeps the nearest causes, and the action that began it all. The first clause is a cause too if `is_failure`.
     fn into_past(mut self, is_failure: bool) -> Past {
         let items = &self.found.items;
-        let has_action = self.told.last().is_some_and(|root| items[root.members[0]].origin == Origin::Outside);
+        let has_action = self.clauses.last().is_some_and(|root| items[root.members[0]].origin == Origin::Outside);
         let length_max = CAUSES_MAX + usize::from(!is_failure) + usize::from(has_action);
         let repair = self.repair.filter(|repair| !has_action && items[*repair].fact.frame > self.interval.since);
         let repair = repair.map(|repair| around(items, repair, &[]));
         // What was tried in vain before a repair does not explain what follows it.
         if let Some(repair) = &repair {
-            let later = self.told.iter().take_while(|clause| clause.members[0] > repair.members[0]).count();
-            self.told.truncate(later.max(1));
+            let later = self.clauses.iter().take_while(|clause| clause.members[0] > repair.members[0]).count();
+            self.clauses.truncate(later.max(1));
         }
-        if self.told.len() > length_max {
-            let action = self.told.pop().filter(|_| has_action);
-            self.told.truncate(length_max - usize::from(has_action));
-            self.told.extend(action);
+        if self.clauses.len() > length_max {
+            let action = self.clauses.pop().filter(|_| has_action);
+            self.clauses.truncate(length_max - usize::from(has_action));
+            self.clauses.extend(action);
         }
         let mut past = Past { messages: self.messages(), ..Past::default() };
         match repair {
-            Some(repair) if self.told.len() < length_max => self.told.push(repair),
-            _ => past.absences = absences(items, &self.told[self.told.len() - 1]),
+            Some(repair) if self.clauses.len() < length_max => self.clauses.push(repair),
+            _ => past.absences = absences(items, &self.clauses[self.clauses.len() - 1]),
         }
-        let mut has_room = self.told.len() < length_max && past.absences.is_empty();
-        for Clause { mut event, .. } in self.told.into_iter().skip(usize::from(!is_failure)).rev() {
+        let mut has_room = self.clauses.len() < length_max && past.absences.is_empty();
+        for Clause { mut event, .. } in self.clauses.into_iter().skip(usize::from(!is_failure)).rev() {
             // Each cause but the first has its reason in the one before it.
             event.phrase.template = if has_room { without_remark(&event.phrase) } else { event.phrase.parts()[0] };
             has_room = false;
@@ -211,8 +211,9 @@ impl Chain<'_> {
     /// What each clause's nodes received from the steps of its cause, or else what set off the headline's own steps.
     fn messages(&self) -> Vec<Envelope<Value>> {
         let mut messages = Vec::new();
-        for (place, Clause { event, .. }) in self.told.iter().enumerate() {
-            let cause = self.told.get(place + 1).or(self.omitted.as_ref()).map_or(&[][..], |cause| &cause.event.facts);
+        for (place, Clause { event, .. }) in self.clauses.iter().enumerate() {
+            let cause =
+                self.clauses.get(place + 1).or(self.omitted.as_ref()).map_or(&[][..], |cause| &cause.event.facts);
             let mut inputs = Vec::new();
             let steps = self.found.steps.iter().rev().map(|it| &it.step);
             for step in steps.take_while(|step| step.frame > self.interval.since as u64) {
@@ -305,7 +306,7 @@ fn sender_of(found: &Found, envelope: &Envelope<Value>) -> usize {
 
 /// The item that stands for a step as the sender of a message: a turning point, or else the last thing that it did.
 fn main_item(found: &Found, frame: usize) -> Option<usize> {
-    let is_deed = |index: &usize| {
+    let is_event = |index: &usize| {
         let item = &found.items[*index];
         let is_routine_miss = item.importance <= Importance::Routine && item.phrase.missed == Missed::Named;
         !is_routine_miss
@@ -314,10 +315,10 @@ fn main_item(found: &Found, frame: usize) -> Option<usize> {
                 Source::Reply(_) | Source::Violation(_) | Source::Recovery(_) | Source::Assertion | Source::CutShort
             )
     };
-    found.items_at(frame).filter(is_deed).max_by_key(|index| {
+    found.items_at(frame).filter(is_event).max_by_key(|index| {
         let Item { phrase, importance, .. } = &found.items[*index];
-        let is_told = !phrase.is_aside && (*importance >= Importance::Detail || !phrase.plain.is_empty());
-        (is_told, *importance == Importance::Major, !phrase.plain.is_empty(), phrase.missed == Missed::Nobody)
+        let is_described = !phrase.is_aside && (*importance >= Importance::Detail || !phrase.plain.is_empty());
+        (is_described, *importance == Importance::Major, !phrase.plain.is_empty(), phrase.missed == Missed::Nobody)
     })
 }
 

@@ -1,12 +1,12 @@
-//! Tells items of one kind in one clause: across subjects ("b and c voted for a"), across values ("a dialled b and c")
-//! or mutually ("b and c dialled each other"). A clause is true for each of its subjects with each of its values.
+//! Describes items of one kind in one clause: across subjects ("b and c voted for a"), across values ("a dialled b and
+//! c") or mutually ("b and c dialled each other"). A clause is true for each of its subjects with each of its values.
 
 use super::statement::{Event, Frequency};
 use super::{Item, Origin};
 use crate::node::NodeId;
 use crate::view::{Arg, Phrase};
 
-/// Items that are told as one event.
+/// Items that are described as one event.
 pub(super) struct Clause {
     /// The indices of the items, in order.
     pub members: Vec<usize>,

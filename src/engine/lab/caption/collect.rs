@@ -1,4 +1,4 @@
-//! Turns the steps between two frames into items: all that a caption could tell.
+//! Turns the steps between two frames into items: all that a caption could mention.
 
 use super::super::actions::{CONTENT_CHARS_MAX, Description, describe_action, describe_step, request_text};
 use super::super::key_frames::FailedAssertion;
@@ -75,9 +75,9 @@ pub(super) fn collect(
         found.add_key(timeline, key);
     }
     for at in start + 1..=frame {
-        let was_broken: Vec<bool> = timeline.standings().iter().map(|standing| standing.is_broken).collect();
+        let was_broken: Vec<bool> = timeline.statuses().iter().map(|status| status.is_broken).collect();
         let may_heal = timeline.entry(at).is_some_and(|it| {
-            matches!(it.action, Action::Heal { .. } | Action::Merge | Action::Partition { .. } | Action::Befall)
+            matches!(it.action, Action::Heal { .. } | Action::Merge | Action::Partition { .. } | Action::InjectNext)
         });
         let mut healed: Vec<_> = if may_heal { timeline.world().network().cuts().collect() } else { Vec::new() };
         timeline.seek(at);
@@ -119,7 +119,7 @@ fn wider_partition(step: &Step<Erased>, cuts: &[(NodeId, NodeId)], world: &World
 /// The importance of an external action; `None` for a step that the simulator scheduled.
 fn importance_of(action: &Action<Erased>) -> Option<Importance> {
     match action {
-        Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } | Action::Befall => None,
+        Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } | Action::InjectNext => None,
         Action::Follow { .. } => Some(Importance::Trivial),
         _ if action.fault_kind().is_some_and(|kind| kind.info().is_major) => Some(Importance::Major),
         _ => Some(Importance::Key),
@@ -325,7 +325,7 @@ impl Found {
             let description =
                 plain_request(action, true, roster).unwrap_or_else(|| describe_action(action, world, roster));
             self.add_action(action, world, description, importance);
-        } else if *action == Action::Befall {
+        } else if *action == Action::InjectNext {
             let phrase = match key.kind {
                 KeyKind::Fault => say("a random fault ^happen", &[]).label("random fault"),
                 KeyKind::Repair => say("a random fault ^end", &[]).label("random repair"),
@@ -343,7 +343,9 @@ impl Found {
         }
         let title = |index| Erased::properties(world.rules()).nth(index).map_or("?", |property| property.title);
         match key.kind {
-            KeyKind::Fault if *action != Action::Befall && topic_of(action).is_none() => self.add_cut_short(key.node),
+            KeyKind::Fault if *action != Action::InjectNext && topic_of(action).is_none() => {
+                self.add_cut_short(key.node)
+            }
             KeyKind::Failure(index) => {
                 let phrase = say("“$0” ^be violated", &[&title(index)]).label("invariant violated");
                 self.add((None, phrase), Source::Violation(index), Importance::Major);
@@ -359,14 +361,14 @@ impl Found {
     fn add_step(&mut self, timeline: &Timeline<Erased>, step: &Step<Erased>, is_last: bool) {
         let (world, roster) = (timeline.world(), &**timeline.world().roster());
         let before = self.items.len();
-        let mut told = None;
+        let mut described = None;
         if let Some((index, phrase)) = in_place_of_request(step, roster) {
             let importance = if is_last { Importance::Key } else { Importance::Detail };
             let item = self.add((step.node, phrase), Source::Note(index), importance);
             item.importance = importance;
             item.origin = Origin::Outside;
             item.note_kind = Erased::note_kind(&step.notes[index]);
-            told = Some(index);
+            described = Some(index);
         } else if let Some(importance) = importance_of(&step.action) {
             let request = plain_request(&step.action, step.node.is_some(), roster);
             self.has_phrases |= request.is_some();
@@ -383,7 +385,7 @@ impl Found {
         let keys = timeline.branch().keys();
         let key = keys.binary_search_by_key(&self.frame, |key| key.frame).ok().map(|index| keys[index].kind);
         if let Some(node) = step.node {
-            self.add_notes(timeline, (step, node), told, key.is_some(), is_last);
+            self.add_notes(timeline, (step, node), described, key.is_some(), is_last);
             for (index, (request, answer)) in step.replies.iter().enumerate() {
                 let is_acknowledged = matches!(step.action, Action::Request { .. }) && !step.notes.is_empty();
                 if let Some(phrase) = plain_reply(request, answer, is_acknowledged, roster) {
@@ -427,12 +429,12 @@ impl Found {
         }
     }
 
-    /// Adds a step's notes, except the one with the index `told`.
+    /// Adds a step's notes, except the one with the index `described`.
     fn add_notes(
         &mut self,
         timeline: &Timeline<Erased>,
         (step, node): (&Step<Erased>, NodeId),
-        told: Option<usize>,
+        described: Option<usize>,
         is_key: bool,
         is_last: bool,
     ) {
@@ -444,7 +446,7 @@ impl Found {
             let declared = Erased::importance(note);
             let importance = declared.unwrap_or(fallback);
             self.has_phrases |= declared.is_some();
-            if told != Some(index) {
+            if described != Some(index) {
                 let phrase = phrase_of(note, node, state, world.roster()).for_caption();
                 self.has_phrases |= ![QUOTED, QUOTED_OF_NODE].contains(&phrase.template);
                 if importance == Importance::Trivial && !is_last && phrase.plain.is_empty() {
@@ -472,7 +474,7 @@ impl Found {
         }
         // A caption that ends with a request says what the node did about it, even if that is only bookkeeping.
         if matches!(step.action, Action::Request { .. })
-            && told.is_none()
+            && described.is_none()
             && step.replies.iter().all(|(_, answer)| answer.kind() == AnswerKind::Done)
             && self.items[start..].iter().all(|item| item.importance == Importance::Trivial)
             && let Some(first) = self.items.get_mut(start)
@@ -485,10 +487,10 @@ impl Found {
     fn add_verdicts(&mut self, timeline: &Timeline<Erased>, was_broken: &[bool], failed: Option<&FailedAssertion>) {
         let roster = &**timeline.world().roster();
         let mut omitted = failed;
-        for (index, ((property, standing), was_broken)) in timeline.here().properties().zip(was_broken).enumerate() {
+        for (index, ((property, status), was_broken)) in timeline.here().properties().zip(was_broken).enumerate() {
             let is_asserted = failed.is_some_and(|assertion| assertion.property() == Some(index));
-            match &standing.finding {
-                Finding::Broken { why, cells } if is_asserted || (standing.is_broken && !was_broken) => {
+            match &status.finding {
+                Finding::Broken { why, cells } if is_asserted || (status.is_broken && !was_broken) => {
                     let node = cells.first().map_or(NodeId(0), |(node, _)| *node);
                     let mut phrase = phrase_of(why, node, None, roster);
                     add_columns(&mut phrase, cells.iter().map(|(_, column)| *column));
@@ -499,8 +501,8 @@ impl Found {
                         property.title;
                     omitted = None;
                 }
-                _ if *was_broken && !standing.is_broken => {
-                    let template = match standing.finding {
+                _ if *was_broken && !status.is_broken => {
+                    let template = match status.finding {
                         Finding::Holds => "“$0” ^hold again",
                         _ => "“$0” ^get more time to recover",
                     };

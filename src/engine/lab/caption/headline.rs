@@ -10,7 +10,7 @@ use crate::node::Importance;
 
 /// With fewer nodes, their names are no longer than "all nodes".
 const ALL_FROM: usize = 4;
-/// How many different reactions to an action are told.
+/// How many different reactions to an action are described.
 const REACTIONS_MAX: usize = 2;
 
 /// The fields decide from top to bottom.

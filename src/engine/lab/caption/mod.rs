@@ -81,7 +81,7 @@ pub struct Caption {
     pub violates: String,
     /// The messages that the text is about.
     pub messages: Vec<(EnvelopeInfo, MessageStyle)>,
-    /// The events between the two frames, each with its time. It is empty if the caption tells them all.
+    /// The events between the two frames, each with its time. It is empty if the caption mentions them all.
     pub events: Vec<String>,
     /// What the headline and the text claim. It is empty for a recording, whose sentences are quoted.
     #[serde(skip)]
@@ -114,7 +114,7 @@ impl Caption {
     }
 }
 
-/// A fact with what is needed to rank and tell it.
+/// A fact with what is needed to rank and describe it.
 #[derive(Clone, Debug)]
 struct Item {
     fact: Fact,
@@ -242,10 +242,10 @@ pub(crate) fn of_run(
             break (statements, headline);
         }
     };
-    let is_told = |item: &Item| {
+    let is_described = |item: &Item| {
         statements.iter().any(|it| matches!(it, Statement::Event(event) if event.facts.contains(&item.fact)))
     };
-    let has_more = found.items.iter().any(|item| item.importance >= Importance::Detail && !is_told(item));
+    let has_more = found.items.iter().any(|item| item.importance >= Importance::Detail && !is_described(item));
     let label = label_of(&english::phrase_of(&lead.event), &lead.event.subjects, writer.roster);
     Caption {
         columns: item.phrase.columns.clone(),

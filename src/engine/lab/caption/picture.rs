@@ -1,6 +1,6 @@
 //! The messages that a table's picture draws for its caption.
 
-use super::super::messages::{Styled, card};
+use super::super::messages::{Styled, styled};
 use super::Origin;
 use super::clause::Clause;
 use super::collect::Found;
@@ -76,7 +76,7 @@ pub(super) fn messages(
             continue;
         }
         pairs.push(pair);
-        let (mut info, style) = card::<Erased>(envelope, world.roster());
+        let (mut info, style) = styled::<Erased>(envelope, world.roster());
         info.due_ms = None;
         if let Some(cause) = cause {
             info.fate = "lost";

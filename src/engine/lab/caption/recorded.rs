@@ -26,13 +26,15 @@ pub(crate) fn of_recording<L: Lab + ?Sized>(lab: &mut L, since: usize, frame: us
     let mut headline = lead.map_or(&table.sentence, |line| &line.sentence);
     let mut label = shorten(headline);
     let mut sentences = Vec::new();
-    let violated = table.properties.iter().zip(&setup.properties).find(|(standing, _)| {
-        standing.standing == "broken" && standing.frame.is_some_and(|at| at > since || frame == 0)
-    });
-    if let Some((standing, property)) = violated {
+    let violated = table
+        .properties
+        .iter()
+        .zip(&setup.properties)
+        .find(|(result, _)| result.status == "broken" && result.frame.is_some_and(|at| at > since || frame == 0));
+    if let Some((result, property)) = violated {
         sentences.extend(english::violation(property.title));
-        if !standing.words.is_empty() {
-            sentences.push(std::mem::replace(&mut headline, &standing.words).clone());
+        if !result.words.is_empty() {
+            sentences.push(std::mem::replace(&mut headline, &result.words).clone());
         }
         "Invariant violated".clone_into(&mut label);
     }

@@ -1,4 +1,4 @@
-//! Tells given phrases in their order, for a line of an explanation. Nothing is chosen or left out.
+//! Writes given phrases in their order, for a line of an explanation. Nothing is chosen or left out.
 
 use super::super::actions::Description;
 use super::Item;
@@ -9,9 +9,9 @@ use super::statement::{Event, Source};
 use crate::node::{Importance, NodeId, Roster};
 use crate::view::Tense;
 
-/// Phrases of one moment as sentences in the present tense, after `opening`. All are told, in their order, and
+/// Phrases of one moment as sentences in the present tense, after `prefix`. All are written, in their order, and
 /// neighbours of one kind share a clause.
-pub(crate) fn sentences_of(described: Vec<Description>, opening: &str, roster: &Roster) -> String {
+pub(crate) fn sentences_of(described: Vec<Description>, prefix: &str, roster: &Roster) -> String {
     let mut found = Found::default();
     for description in described {
         let item = found.add(description, Source::Input, Importance::Key);
@@ -32,7 +32,7 @@ pub(crate) fn sentences_of(described: Vec<Description>, opening: &str, roster: &
         }
     }
     let events: Vec<&Event> = clauses.iter().map(|clause| &clause.event).collect();
-    narrate(&Writer { roster, tense: Tense::Present, sentences: Vec::new() }, &events, opening)
+    narrate(&Writer { roster, tense: Tense::Present, sentences: Vec::new() }, &events, prefix)
 }
 
 fn arrange(items: &[Item], mut rest: &[usize]) -> Vec<Clause> {
@@ -56,17 +56,17 @@ fn merge_first(items: &[Item], run: &[usize]) -> Clause {
 }
 
 /// Two consecutive events with the same subjects can share a sentence.
-fn narrate(writer: &Writer<'_>, mut rest: &[&Event], mut opening: &str) -> String {
+fn narrate(writer: &Writer<'_>, mut rest: &[&Event], mut prefix: &str) -> String {
     let mut sentences = Vec::new();
     let mut named: &[NodeId] = &[];
     while let [event, others @ ..] = rest {
-        let start = match opening {
+        let start = match prefix {
             "" if !named.is_empty() && is_same_set(named, &event.subjects) => Start::Pronoun,
             "" => Start::Sentence,
             _ => Start::Clause,
         };
-        let mut text = opening.to_owned() + &writer.clause(event, Tense::Present, start);
-        opening = "";
+        let mut text = prefix.to_owned() + &writer.clause(event, Tense::Present, start);
+        prefix = "";
         rest = others;
         named = &event.subjects;
         if let [next, others @ ..] = rest

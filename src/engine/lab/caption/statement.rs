@@ -14,9 +14,9 @@ use crate::view::Phrase;
 pub enum Statement {
     /// Something happened at this point of the story.
     ///
-    /// Every fault or repair between its first and last step is one of its own steps. If it tells a fault, then every
-    /// later action of the interval that undoes that fault is an event too: the restart after a crash, the heal after a
-    /// cut.
+    /// Every fault or repair between its first and last step is one of its own steps. If it describes a fault, then
+    /// every later action of the interval that undoes that fault is an event too: the restart after a crash, the heal
+    /// after a cut.
     Event(Event),
     /// Why the first event's nodes did not hear from others, when each took its step.
     Absent {

@@ -48,7 +48,7 @@ pub fn table_card(lab: &mut dyn Lab, source: CardSource<'_>, named: &[&str], sta
     }
     go_to(lab, position);
 
-    let (named, told) = match source {
+    let (named, explained) = match source {
         CardSource::Written(tables, index) if named.is_empty() => (&tables[index].columns[..], None),
         CardSource::Explained(explanation, index) => (named, Some(&explanation.tables[index])),
         _ => (named, None),
@@ -57,8 +57,8 @@ pub fn table_card(lab: &mut dyn Lab, source: CardSource<'_>, named: &[&str], sta
     let failure = if frame.mark == "failure" { lab.explainer(frame.frame) } else { None };
     let deadline_ms = failure.as_ref().map(|it| it.summary()).filter(|it| it.frame == frame.frame).map(|it| it.time_ms);
     let written_ms = if let CardSource::Written(tables, index) = source { tables[index].time_ms } else { None };
-    let time_ms = told.map(|table| table.time_ms).or(written_ms).or(deadline_ms).unwrap_or(frame.time_ms);
-    let mut notes = told.map(|table| table.messages.clone()).unwrap_or_default();
+    let time_ms = explained.map(|table| table.time_ms).or(written_ms).or(deadline_ms).unwrap_or(frame.time_ms);
+    let mut notes = explained.map(|table| table.messages.clone()).unwrap_or_default();
     notes.extend(plan.health.iter().map(|health| format!("{}. {}", health.headline, health.text)));
     let has_named_messages = !plan.caption.messages.is_empty();
     let messages = if has_named_messages { &plan.caption.messages } else { &plan.messages };
@@ -73,8 +73,8 @@ pub fn table_card(lab: &mut dyn Lab, source: CardSource<'_>, named: &[&str], sta
         rows: marked.rows.iter().enumerate().map(|(index, row)| node(row, drawings.get(index))).collect(),
         failing_node: failing_node(&frame),
         cuts: plan.cuts.iter().map(|cut| CardLink { from: cut.from.clone(), to: cut.to.clone() }).collect(),
-        standing: frame
-            .standing
+        active_faults: frame
+            .active_faults
             .into_iter()
             .map(|it| CardFault { words: it.words, undo: it.undo, node: it.node })
             .collect(),
@@ -85,7 +85,7 @@ pub fn table_card(lab: &mut dyn Lab, source: CardSource<'_>, named: &[&str], sta
         columns: setup.columns.iter().map(|info| column(info, &appearance)).collect(),
         shown: shown_columns(&setup, &appearance, &plan, named),
         index_prefix: appearance.index_prefix.to_owned(),
-        instead: told.map(|table| table.instead.clone()).unwrap_or_default(),
+        instead: explained.map(|table| table.instead.clone()).unwrap_or_default(),
         notes,
         badge: plan.badge,
         sides: plan.sides,
@@ -119,9 +119,9 @@ fn request_of(setup: &Setup, source: CardSource<'_>) -> CardRequest {
                 text: (!table.headline.is_empty()).then(|| table.text.clone()),
                 own_columns: indices_of(setup, &table.columns),
                 shared_columns: indices_of(setup, &explanation.columns),
-                is_told: true,
+                is_explained: true,
                 is_failure: table.frame == explanation.frame,
-                is_mistake: !table.instead.is_empty(),
+                is_turning_point: !table.instead.is_empty(),
                 ..CardRequest::default()
             }
         }
@@ -150,7 +150,7 @@ fn mark_violators(frame: &mut Frame, setup: &Setup, source: CardSource<'_>) {
 }
 
 fn failing_node(frame: &Frame) -> Option<u16> {
-    let is_violation = frame.properties.iter().any(|it| it.standing == "broken" && it.frame == Some(frame.frame));
+    let is_violation = frame.properties.iter().any(|it| it.status == "broken" && it.frame == Some(frame.frame));
     frame.rows.iter().find(|row| row.acted && is_violation && !has_failed_cell(frame)).map(|row| row.node)
 }
 

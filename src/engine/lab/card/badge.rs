@@ -35,7 +35,7 @@ pub enum BadgeKind {
     Loss,
     /// It is unavailable or split until it is repaired.
     Outage,
-    /// The mistake or the turning point that leads to a failure.
+    /// The turning point that leads to a failure.
     Turn,
     /// An invariant or an assertion fails here.
     Violation,
@@ -53,10 +53,10 @@ pub(super) fn choose(
     highlight: Option<&Highlight>,
 ) -> Option<Badge> {
     let badge = |kind, text: &str| Some(Badge { kind, text: text.to_owned() });
-    if request.is_mistake && !request.is_failure {
+    if request.is_turning_point && !request.is_failure {
         return badge(BadgeKind::Turn, "The mistake");
     }
-    let is_violated = frame.properties.iter().any(|property| property.standing == "broken");
+    let is_violated = frame.properties.iter().any(|property| property.status == "broken");
     if frame.mark == "failure" {
         let of_assertion = if request.is_written() { GOES_WRONG } else { "Assertion fails" };
         let text = if lab.is_assertion_failure(frame.frame) { of_assertion } else { "Invariant violated" };
@@ -81,7 +81,7 @@ pub(super) fn choose(
         }
         let began_ms = frame.time_ms - highlight.took_ms.unwrap_or(0.0);
         if matches!(kind, BadgeKind::Fault | BadgeKind::Violation)
-            || (!is_violated && (!request.is_written() || tells_fault(lab, request, began_ms)))
+            || (!is_violated && (!request.is_written() || describes_fault(lab, request, began_ms)))
         {
             return badge(kind, &highlight.text);
         }
@@ -93,7 +93,7 @@ pub(super) fn choose(
     if lab.is_turning_point(frame.frame) {
         return badge(BadgeKind::Turn, "Turning point");
     }
-    if !request.is_written() || !tells_fault(lab, request, frame.time_ms) {
+    if !request.is_written() || !describes_fault(lab, request, frame.time_ms) {
         return None;
     }
     if is_healed {
@@ -104,7 +104,7 @@ pub(super) fn choose(
 }
 
 /// Whether the story has a table for a fault by that time. Otherwise a label about health would be unexplained.
-fn tells_fault(lab: &dyn Lab, request: &CardRequest, by_ms: f64) -> bool {
+fn describes_fault(lab: &dyn Lab, request: &CardRequest, by_ms: f64) -> bool {
     let marks = lab.marks(0);
     marks.iter().any(|mark| mark.kind == "fault" && mark.time_ms <= by_ms && request.story_frames.contains(&mark.frame))
 }

@@ -4,7 +4,7 @@ use super::CardRequest;
 use crate::lab::{Caption, Lab};
 use crate::view::{Cell, CellKind, Frame, Row};
 
-/// The tables of a failure always show so many of its explanation's columns.
+/// The tables of a failure always show this many of its explanation's columns.
 const FAILURE_COLUMNS: usize = 2;
 
 /// The indices of the columns, the most important first, and how many of them are shown even where they do not fit.

@@ -36,7 +36,7 @@ impl TableCard {
     /// The cut and lossy links between nodes that are up, except those that the divide of a partition stands for.
     pub fn broken_links(&self) -> Vec<BrokenLink> {
         let cuts = self.cuts.iter().map(|cut| (cut.from.clone(), cut.to.clone(), None));
-        let lossy = self.standing.iter().filter_map(lossy_link).map(|(from, to, loss)| (from, to, Some(loss)));
+        let lossy = self.active_faults.iter().filter_map(lossy_link).map(|(from, to, loss)| (from, to, Some(loss)));
         let up = |name: &str| self.row_of(name).filter(|row| !self.rows[*row].is_down());
         let mut links: Vec<BrokenLink> = Vec::new();
         for (from, to, loss) in cuts.chain(lossy) {
@@ -52,7 +52,7 @@ impl TableCard {
         links
     }
 
-    /// Each standing fault in words, without a full stop: `Partition: a, b | c`, `Link cut: a → b`, `Crashed: c`.
+    /// A description of each active fault, without a full stop: `Partition: a, b | c`, `Link cut: a → b`, `Crashed: c`.
     pub fn faults(&self) -> Vec<String> {
         let mut faults = Vec::new();
         let mut add = |title: &str, items: Vec<String>, separator: &str| {
@@ -83,7 +83,7 @@ impl TableCard {
     pub fn other_faults(&self) -> Vec<String> {
         let loss = self.network.iter().find(|option| option.id == "loss" && is_positive(&option.value));
         let mut faults = Vec::from_iter(loss.map(|loss| format!("The network loses {} of all messages", loss.value)));
-        for fault in &self.standing {
+        for fault in &self.active_faults {
             let is_warning = fault.undo.is_empty() && fault.node.is_empty();
             let action = parse_action(&fault.words);
             let is_only_lossy = lossy_link(fault).is_some() && action.settings.len() == 1;

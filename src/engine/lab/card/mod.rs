@@ -52,12 +52,12 @@ pub struct CardRequest {
     pub own_columns: Vec<usize>,
     /// The indices of the columns that all tables of its explanation share.
     pub shared_columns: Vec<usize>,
-    /// Whether it is one of the tables that tell a failure.
-    pub is_told: bool,
+    /// Whether it is one of the tables that explain a failure.
+    pub is_explained: bool,
     /// Whether it is the last of those.
     pub is_failure: bool,
     /// Whether the explanation says what should have happened here instead.
-    pub is_mistake: bool,
+    pub is_turning_point: bool,
 }
 
 impl CardRequest {
@@ -81,7 +81,7 @@ pub struct CardPlan {
     pub cuts: Vec<CutLink>,
     /// The indices of its columns, the most important first.
     pub columns: Vec<usize>,
-    /// So many of those are shown even where they do not fit.
+    /// This many of those are shown even where they do not fit.
     pub required: usize,
     /// Its headline and text, and the messages that they are about.
     pub caption: Caption,
@@ -156,7 +156,7 @@ fn needs_reason(request: &CardRequest, caption: &Caption, health: &Health) -> bo
     let has_stopped = health.status.needs_repair() && health.since_frame > request.since;
     let recovery = caption.highlight.as_ref().filter(|highlight| highlight.kind == "recovery");
     let is_unexplained = recovery.is_some_and(|it| it.is_data_lost || !caption.columns.contains(&"role"));
-    !request.is_told && !request.is_written() && (has_stopped || is_unexplained)
+    !request.is_explained && !request.is_written() && (has_stopped || is_unexplained)
 }
 
 /// Moves the lab to a frame, and returns it.

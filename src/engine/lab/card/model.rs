@@ -36,7 +36,7 @@ pub struct TableCard {
     /// All cut links, one entry per direction. [`broken_links`](Self::broken_links) has those to draw.
     pub cuts: Vec<CardLink>,
     /// Other faults and workloads. [`faults`](Self::faults) has them in words.
-    pub standing: Vec<CardFault>,
+    pub active_faults: Vec<CardFault>,
     /// The options of the network.
     pub network: Vec<CardSetting>,
     /// The protocol's connections, and the edges of a broadcast's tree.
@@ -55,11 +55,11 @@ pub struct TableCard {
     pub requests: Option<ShownRequests>,
     /// Without a full stop. It may be empty.
     pub headline: String,
-    /// At a mistake, what should have happened. It comes before the text.
+    /// At a turning point, what should have happened. It comes before the text.
     pub instead: String,
     /// It may be empty.
     pub text: String,
-    /// Lines below the text: the messages of a mistake's step, or why the cluster does not work.
+    /// Lines below the text: the messages of a turning point's step, or why the cluster does not work.
     pub notes: Vec<String>,
 }
 

@@ -1,4 +1,4 @@
-//! Tells a violation that a card still shows from one that lies in the past.
+//! Distinguishes a violation that a card still shows from one that lies in the past.
 //!
 //! An invariant about a run's history stays violated for good, although the nodes may have repaired the damage. So the
 //! marked cells are compared with those that were marked at first. `past-violation.js` does the same for the page's other
@@ -6,7 +6,7 @@
 
 use super::frame_at;
 use crate::lab::Lab;
-use crate::view::{Cell, Frame, PropertyStanding};
+use crate::view::{Cell, Frame, PropertyResult};
 
 /// What has become of the cells that showed a violation, from the weakest evidence to the strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,15 +20,14 @@ pub(super) enum Evidence {
 
 /// The strongest evidence for any violated property, or `None` if all hold. The lab is left at any frame.
 pub(super) fn evidence(lab: &mut dyn Lab, frame: &Frame) -> Option<Evidence> {
-    frame.properties.iter().filter(|it| it.standing == "broken").map(|it| evidence_of(lab, frame, it)).max()
+    frame.properties.iter().filter(|it| it.status == "broken").map(|it| evidence_of(lab, frame, it)).max()
 }
 
-fn evidence_of(lab: &mut dyn Lab, frame: &Frame, violated: &PropertyStanding) -> Evidence {
+fn evidence_of(lab: &mut dyn Lab, frame: &Frame, violated: &PropertyResult) -> Evidence {
     let Some(since) = violated.frame.filter(|since| *since < frame.frame) else { return Evidence::Shown };
     let first = frame_at(lab, since, since);
     // A property that had time to recover is about the present, and so is one that is now violated in another way.
-    if !first.properties.iter().any(|it| it.id == violated.id && it.standing == "broken" && it.words == violated.words)
-    {
+    if !first.properties.iter().any(|it| it.id == violated.id && it.status == "broken" && it.words == violated.words) {
         return Evidence::Shown;
     }
     // At the first frame, an assertion may have marked other columns too.

@@ -106,7 +106,7 @@ fn a_node_that_is_down_joins_no_two_sides() {
 }
 
 #[test]
-fn standing_faults_are_named_and_workloads_are_not() {
+fn active_faults_are_named_and_workloads_are_not() {
     let faults = "at 1s cut a -> b\nat 1s link b - c loss=50%\nat 1s network loss=5%\nat 1s disk latency=200ms at a\n";
     let card = last_card(&format!("nodes a b c\n{faults}at 1s every 1s write x=1 to a\nrun 2s"));
     let expected = [

@@ -81,5 +81,5 @@ fn loss<P: Presentation>(world: &World<P>) -> Option<String> {
 
 /// The loss as a script writes it: `2%`.
 fn share(options: &Options) -> String {
-    options.cards().into_iter().find(|card| card.id == "loss").map(|card| card.value).unwrap_or_default()
+    options.infos().into_iter().find(|info| info.id == "loss").map(|info| info.value).unwrap_or_default()
 }

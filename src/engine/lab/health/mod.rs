@@ -59,7 +59,7 @@ pub struct Health {
 struct Outage {
     start_ms: u64,
     /// Whether it has seen a fault or a repair. A planned change of leader has not, and ends in no recovery.
-    is_disturbed: bool,
+    has_intervention: bool,
     /// What had been lost before it.
     lost: Option<String>,
 }
@@ -206,15 +206,15 @@ impl Entry {
             !is_overdue(here) && status == HealthStatus::Recovering && last.is_none_or(|last| last.health.is_starting);
         let mut outage = last.and_then(|last| last.outage.clone()).unwrap_or_else(|| Outage {
             start_ms: now_ms,
-            is_disturbed: false,
+            has_intervention: false,
             lost: last.and_then(|last| last.assessment.lost.clone()),
         });
         let intervention = here.step().and_then(|step| step.action.intervention(0));
         let is_fault = intervention == Some(Intervention::Fault) || here.step().is_some_and(|step| step.is_cut_short);
-        outage.is_disturbed |= is_fault || intervention == Some(Intervention::Repair);
+        outage.has_intervention |= is_fault || intervention == Some(Intervention::Repair);
         // A split that ends because one side goes down has not been overcome.
         if is_fault && !status.needs_repair() && last.is_some_and(|last| last.health.status == HealthStatus::Split) {
-            outage.is_disturbed = false;
+            outage.has_intervention = false;
         }
         let same = last.filter(|last| last.health.status == status);
         let highlight = match (same, status) {
@@ -244,7 +244,7 @@ impl Outage {
         let took_ms = here.world().now_ms() - self.start_ms;
         let is_data_lost = now.lost.is_some() && now.lost != self.lost;
         let is_safe = caveats::violated(here).is_none();
-        (is_data_lost || (self.is_disturbed && took_ms > 0 && is_safe))
+        (is_data_lost || (self.has_intervention && took_ms > 0 && is_safe))
             .then(|| Highlight::recovery(took_ms, is_data_lost))
     }
 }

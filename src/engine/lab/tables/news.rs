@@ -73,15 +73,16 @@ impl News {
         let key = key.filter(|key| key.frame == frame || line.is_some()).map(|key| key.kind);
         let note = step.main_note().map(|index| &step.notes[index]);
         let declared = note.and_then(P::importance);
-        let is_told = note.is_some() && declared.is_none_or(|it| it >= Importance::Detail);
+        let is_described = note.is_some() && declared.is_none_or(|it| it >= Importance::Detail);
         let is_changed = step.key_fields.0 != step.key_fields.1;
-        if key.is_none() && !is_told && !is_changed && health.is_none() && !has_loss && step.replies.is_empty() {
+        if key.is_none() && !is_described && !is_changed && health.is_none() && !has_loss && step.replies.is_empty() {
             return None;
         }
 
         let state = step.node.and_then(|node| world.machine(node)?.state());
-        let phrase =
-            note.filter(|_| key.is_some() || is_told).and_then(|note| P::narrate(note, state, world.roster()).phrase());
+        let phrase = note
+            .filter(|_| key.is_some() || is_described)
+            .and_then(|note| P::narrate(note, state, world.roster()).phrase());
         let importance = declared.map(|it| phrase.as_ref().map_or(it, |phrase| it.min(phrase.importance_max)));
         let is_first_start = matches!(&step.action, Action::Spawn { name, .. } if scenario.network_of(name).is_some());
         let is_ordered = line.is_some() && !is_first_start;
@@ -96,7 +97,7 @@ impl News {
             (_, Some(Importance::Major)) | (Some(KeyKind::Leader | KeyKind::Commit), None) => Tier::Major,
             _ if key.is_some() || health.is_some() || has_loss => Tier::Minor,
             _ if importance < declared && !is_changed => return None,
-            _ if is_told && is_changed => Tier::Detail,
+            _ if is_described && is_changed => Tier::Detail,
             _ => Tier::Sequel,
         };
         // A plug-in's notes may all be of one kind, but each verb has its own template.

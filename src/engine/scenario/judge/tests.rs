@@ -25,13 +25,13 @@ fn ended(frames: usize, lines: &str) -> (Vec<Option<bool>>, Outcome) {
 
 /// The status and explanation of each expectation.
 fn results(outcome: &Outcome) -> Vec<(&str, &str)> {
-    outcome.expectations.iter().map(|expected| (expected.standing, expected.words.as_str())).collect()
+    outcome.expectations.iter().map(|expected| (expected.status, expected.words.as_str())).collect()
 }
 
 #[test]
 fn a_run_without_expectations_stays_open() {
     let (_, outcome) = ended(100, "");
-    assert_eq!((outcome.standing, outcome.words.as_str()), ("open", ""));
+    assert_eq!((outcome.status, outcome.words.as_str()), ("open", ""));
 }
 
 #[test]

@@ -148,7 +148,7 @@ pub(super) fn setting(
 pub fn network_setting(words: &mut Reader<'_, '_>) -> Result<(String, String), Diagnostic> {
     words.seek(List::NetworkOptions);
     let attempt = |id: &str, value: &str| Options::default().set(id, value);
-    setting(words, &Options::default().cards(), attempt, "network option")
+    setting(words, &Options::default().infos(), attempt, "network option")
 }
 
 /// Reads one setting or more, up to the end of the line or to `at`.

@@ -53,7 +53,7 @@ pub(super) fn with_partial_texts(registry: &Registry, script: &str, seed: Option
     let written_len = scenario.expectations.len();
     scenario.expectations.extend(candidates.iter().map(|(_, candidate)| candidate.clone()));
     let results = play::<Erased>(&scenario, scenario.seed.or(seed)?).ok()?.outcome.expectations;
-    let matches = |index: usize| (results[index].standing == "holds") != scenario.expectations[index].is_negated;
+    let matches = |index: usize| (results[index].status == "holds") != scenario.expectations[index].is_negated;
     let mut lines: Vec<String> = script.split('\n').map(str::to_owned).collect();
     for (number, (index, candidate)) in candidates.iter().enumerate() {
         if !matches(*index) && matches(written_len + number) {

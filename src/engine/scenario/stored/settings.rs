@@ -29,8 +29,8 @@ impl Settings {
         let rules = scenario.info()?.rules.iter().enumerate();
         Ok(Self {
             rules: rules.map(|(index, info)| (info.id.to_owned(), Erased::is_on(&start.rules, index))).collect(),
-            params: values(Erased::param_cards(&start.params)),
-            network: values(start.network.cards()),
+            params: values(Erased::param_infos(&start.params)),
+            network: values(start.network.infos()),
             spacing: Some(write_duration_ms(scenario.spacing_ms)),
         })
     }

@@ -98,7 +98,7 @@ impl Census {
     }
 
     /// A crash or a partition has made these nodes unreachable.
-    pub fn disturb(&mut self, names: &[String]) {
+    pub fn mark_unreachable(&mut self, names: &[String]) {
         let removes_absent = matches!(self.members, Members::SelfManaged { .. });
         for peer in &mut self.peers {
             let is_hit = names.contains(&peer.name);
@@ -137,7 +137,7 @@ impl Census {
 
     pub fn survives_any_fault(&self) -> bool {
         let mut after = self.clone();
-        after.disturb(&self.names());
+        after.mark_unreachable(&self.names());
         !after.may_lack_quorum
     }
 
@@ -183,7 +183,7 @@ mod tests {
             match change.split_at(1) {
                 ("+", name) => census.join(name, "a"),
                 ("-", name) => census.leave(name),
-                ("!", name) => census.disturb(&[name.to_owned()]),
+                ("!", name) => census.mark_unreachable(&[name.to_owned()]),
                 _ => census.pass(1_000 * change.parse::<u64>().unwrap()),
             }
         }

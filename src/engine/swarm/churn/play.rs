@@ -1,4 +1,4 @@
-//! Plays a plan of the churn test: turns each move into lines, and tells the census of them.
+//! Plays a plan of the churn test: turns each move into lines, and reports them to the census.
 
 use super::ChurnPace;
 use super::census::{Census, Delays};
@@ -178,7 +178,7 @@ impl Run<'_> {
             self.split();
         }
         if !self.crashed.is_empty() {
-            self.census.disturb(&self.crashed);
+            self.census.mark_unreachable(&self.crashed);
         }
         name
     }
@@ -212,7 +212,7 @@ impl Run<'_> {
         if !self.crashed.contains(&node) {
             self.trial.act(&format!("crash {node}"));
             self.crashed.push(node);
-            self.census.disturb(&self.crashed);
+            self.census.mark_unreachable(&self.crashed);
         }
     }
 
@@ -263,7 +263,7 @@ impl Run<'_> {
     fn split(&mut self) {
         let groups = self.sides.iter().flatten().cloned().chain(self.second.as_ref().map(Census::names));
         self.trial.act(&format!("partition {}", Vec::from_iter(groups.map(|group| group.join(" "))).join(" | ")));
-        self.census.disturb(&self.census.names());
+        self.census.mark_unreachable(&self.census.names());
     }
 
     fn repair(&mut self, rng: &mut SimRng) {

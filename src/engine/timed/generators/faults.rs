@@ -41,10 +41,10 @@ impl Faults {
         }
         let forms = info.requests.iter().filter(|form| !form.line.replace("{node}", "").contains('{'));
         let mut commands: Vec<String> = forms.map(|form| at_node(form.line)).collect();
-        for opening in info.search_starts {
-            let nodes = opening.script.lines().find_map(|line| line.strip_prefix("nodes ")).unwrap_or_default();
+        for declared in info.search_starts {
+            let nodes = declared.script.lines().find_map(|line| line.strip_prefix("nodes ")).unwrap_or_default();
             let general = |word| if nodes.split(' ').any(|node| node == word) { "{other}" } else { word };
-            for request in opening.asks {
+            for request in declared.asks {
                 let command = at_node(&request.split(' ').map(general).collect::<Vec<_>>().join(" "));
                 commands.extend((!commands.contains(&command)).then_some(command));
             }

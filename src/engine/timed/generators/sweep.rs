@@ -51,7 +51,7 @@ impl NetworkFault {
 
     /// Looks up a profile by name.
     pub fn find(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|weather| weather.word() == word)
+        Self::ALL.into_iter().find(|fault| fault.word() == word)
     }
 }
 
@@ -106,7 +106,7 @@ pub struct Trial {
     /// The protocol and its transport.
     pub module: &'static Module,
     /// The fault profile.
-    pub weather: NetworkFault,
+    pub fault: NetworkFault,
     /// Seeds both the simulation and the script generator.
     pub seed: u64,
 }
@@ -162,9 +162,9 @@ impl Trial {
 }
 
 /// The header and the rest of its script. One that cannot be read or started has only its requests, so that playing it gives the error.
-fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Option<(Header, String)> {
+fn write(&Trial { module, fault: network_fault, seed }: &Trial, registry: &Registry) -> Option<(Header, String)> {
     let info = registry.info(module.key)?;
-    let Profile { title, network, fault, repair, for_ms } = Profile::of(weather);
+    let Profile { title, network, fault, repair, for_ms } = Profile::of(network_fault);
     let rng = &mut SimRng::new(seed);
     let proof = info.proof;
     let policy = FaultPolicy::new(info);

@@ -137,7 +137,7 @@ pub fn decides(rules: &Rules, state: &State, round: &Round, stage: Stage) -> boo
         && (round.id.height != state.blockchain.chain.len() || is_quorum_of_members(rules, state, size, has_voted))
 }
 
-/// The number of votes for which this node waits, among so many members.
+/// The number of votes for which this node waits, for a given number of members.
 pub fn votes_needed(rules: &Rules, params: &Params, state: &State, members: usize) -> usize {
     if !rules.manages_members(params) {
         return rules.quorum(members) as usize;
@@ -200,7 +200,7 @@ fn outnumber_other_founders(state: &State, has_voted: HasVoted<'_>) -> bool {
 /// While the founders are alone and their leader works, nothing is gained by settling for fewer votes.
 fn quorum_size(rules: &Rules, state: &State) -> QuorumSize {
     let has_newcomers = || state.peers.table().iter().any(|node| !state.members().contains(node));
-    let timeouts = state.consensus.standing.timeouts;
+    let timeouts = state.consensus.status_poll.timeouts;
     let has_waited = timeouts >= SILENT_TIMEOUTS || (timeouts > 0 && state.peers.table().len() < state.members().len());
     let is_undisturbed = state.ivm.members.epoch == 0 && !has_waited && !has_newcomers();
     if is_undisturbed { QuorumSize::Usual } else { QuorumSize::least(rules) }

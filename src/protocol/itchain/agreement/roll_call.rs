@@ -53,7 +53,7 @@ fn applies(ctx: &Context<ItChain>) -> bool {
 
 /// Records that a peer is there.
 pub fn heard(state: &mut State, peer: NodeId) {
-    let roll_call = &mut state.consensus.standing.roll_call;
+    let roll_call = &mut state.consensus.status_poll.roll_call;
     roll_call.misses.remove(&peer);
     roll_call.absences.remove(&peer);
 }
@@ -64,7 +64,7 @@ pub fn heard(state: &mut State, peer: NodeId) {
 pub fn voted(ctx: &Context<ItChain>, state: &mut State, voter: NodeId, height: Height) {
     let proposed = state.consensus.round.as_ref().map_or(state.blockchain.chain.height(), |round| round.id.height);
     if height < proposed && !state.members().contains(&voter) && applies(ctx) {
-        state.consensus.standing.roll_call.late_voters.insert(voter);
+        state.consensus.status_poll.roll_call.late_voters.insert(voter);
     }
 }
 
@@ -74,7 +74,7 @@ pub fn missed(ctx: &Context<ItChain>, state: &mut State, peers: &[NodeId], bus: 
         return;
     }
     for peer in peers {
-        let misses = state.consensus.standing.roll_call.misses.get_or_insert_with(*peer, || 0);
+        let misses = state.consensus.status_poll.roll_call.misses.get_or_insert_with(*peer, || 0);
         *misses = misses.saturating_add(1);
         // A node that hears no quorum is more likely cut off itself.
         if *misses > SILENT_MISSES && hears_quorum(ctx, state) {
@@ -95,15 +95,16 @@ pub fn committed(ctx: &Context<ItChain>, block: &Block, bus: &mut Bus<'_>) {
 pub fn schedule(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let is_calling = is_change_in_sight(ctx, state);
     let is_needed = is_calling || is_joining(ctx, state);
-    let mut late_voters = std::mem::take(&mut state.consensus.standing.roll_call.late_voters);
+    let mut late_voters = std::mem::take(&mut state.consensus.status_poll.roll_call.late_voters);
     late_voters.retain(|node| is_calling && is_newcomer(ctx, state, *node));
-    let roll_call = &mut state.consensus.standing.roll_call;
+    let roll_call = &mut state.consensus.status_poll.roll_call;
     roll_call.late_voters = late_voters;
     if !is_calling {
         roll_call.absences = SortedMap::new();
     }
     if is_needed && !roll_call.is_scheduled {
-        let wait_ms = if is_calling { ctx.params.patience_ms / CALLS_PER_TIMEOUT } else { ctx.params.patience_ms };
+        let wait_ms =
+            if is_calling { ctx.params.leader_timeout_ms / CALLS_PER_TIMEOUT } else { ctx.params.leader_timeout_ms };
         bus.set_timer(Timer::RollCall, Delay::exactly(wait_ms));
     } else if !is_needed && roll_call.is_scheduled {
         bus.cancel_timer(Timer::RollCall);
@@ -113,7 +114,7 @@ pub fn schedule(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
 
 /// Handles the timer: counts the absences, polls the doubtful peers, and proposes the change that is due.
 pub fn call(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
-    state.consensus.standing.roll_call.is_scheduled = false;
+    state.consensus.status_poll.roll_call.is_scheduled = false;
     if is_joining(ctx, state) {
         look_for_members(ctx, state, bus);
     }
@@ -132,7 +133,7 @@ pub fn call(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
             polled.push(*node);
         }
     }
-    state.consensus.standing.roll_call.absences = absences;
+    state.consensus.status_poll.roll_call.absences = absences;
     propose(ctx, state, bus);
     if !polled.is_empty() {
         status_poll::poll(ctx, state, &polled, bus);
@@ -141,7 +142,7 @@ pub fn call(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
 
 /// Handles a peer's status. Newcomers are admitted together, once the last has answered.
 pub fn answered(ctx: &Context<ItChain>, state: &State, peer: NodeId, bus: &mut Bus<'_>) {
-    let misses = &state.consensus.standing.roll_call.misses;
+    let misses = &state.consensus.status_poll.roll_call.misses;
     let is_last = !state.members().contains(&peer) && newcomers(ctx, state).all(|node| !misses.contains_key(&node));
     if is_last && is_change_in_sight(ctx, state) {
         propose(ctx, state, bus);
@@ -229,17 +230,18 @@ fn strangers(ctx: &Context<ItChain>, state: &State) -> impl Iterator<Item = Node
 }
 
 fn is_present(ctx: &Context<ItChain>, state: &State, node: NodeId) -> bool {
-    let is_silent = state.consensus.standing.roll_call.misses.get(&node).is_some_and(|misses| *misses >= SILENT_MISSES);
+    let is_silent =
+        state.consensus.status_poll.roll_call.misses.get(&node).is_some_and(|misses| *misses >= SILENT_MISSES);
     node == ctx.me || (state.is_connected(node) && !is_silent)
 }
 
 fn has_caught_up(state: &State, node: NodeId) -> bool {
-    let standing = &state.consensus.standing;
-    !standing.unheard.contains(&node) || standing.roll_call.late_voters.contains(&node)
+    let status_poll = &state.consensus.status_poll;
+    !status_poll.unheard.contains(&node) || status_poll.roll_call.late_voters.contains(&node)
 }
 
 fn calls_missed(state: &State, node: NodeId) -> u8 {
-    state.consensus.standing.roll_call.absences.get(&node).copied().unwrap_or(0)
+    state.consensus.status_poll.roll_call.absences.get(&node).copied().unwrap_or(0)
 }
 
 fn newcomers(ctx: &Context<ItChain>, state: &State) -> impl Iterator<Item = NodeId> {

@@ -18,46 +18,46 @@ const DOUBLINGS_MAX: u8 = 2;
 /// Handles a leader update. A node that has just become leader treats all peers as unconfirmed.
 pub fn leader_updated(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let leads_in = state.peers.leader.filter(|leader| leader.node == ctx.me).map(|leader| leader.term);
-    if state.consensus.standing.leads_in == leads_in {
+    if state.consensus.status_poll.leads_in == leads_in {
         return;
     }
-    state.consensus.standing.leads_in = leads_in;
+    state.consensus.status_poll.leads_in = leads_in;
     if leads_in.is_some() {
         mark_unconfirmed(ctx, state, &others(ctx, state, ctx.me), bus);
     } else {
-        state.consensus.standing.unheard.clear();
+        state.consensus.status_poll.unheard.clear();
         cancel_poll(state, bus);
     }
 }
 
 /// Marks peers as unconfirmed. They are polled unless they respond first.
 pub fn mark_unconfirmed(ctx: &Context<ItChain>, state: &mut State, who: &[NodeId], bus: &mut Bus<'_>) {
-    let standing = &mut state.consensus.standing;
-    let before = standing.unheard.len();
-    standing.unheard.extend(ctx.rules.whom_to_ask(standing.leads_in, who.iter().copied()));
-    if standing.unheard.len() > before {
-        standing.in_vain = 0;
+    let status_poll = &mut state.consensus.status_poll;
+    let before = status_poll.unheard.len();
+    status_poll.unheard.extend(ctx.rules.whom_to_ask(status_poll.leads_in, who.iter().copied()));
+    if status_poll.unheard.len() > before {
+        status_poll.in_vain = 0;
         schedule_poll(ctx, state, bus);
     }
 }
 
 /// Handles a committed block. If this node did not see the quorum itself, any peer may lack the block.
 pub fn committed(ctx: &Context<ItChain>, state: &mut State, height: Height, bus: &mut Bus<'_>) {
-    if state.consensus.standing.agreed != height {
+    if state.consensus.status_poll.agreed != height {
         mark_unconfirmed(ctx, state, &others(ctx, state, ctx.me), bus);
     }
 }
 
 /// Handles a quorum on a block. Peers that are not among the `voters` may have missed it.
 pub fn agreed(ctx: &Context<ItChain>, state: &mut State, (height, voters): (Height, &[NodeId]), bus: &mut Bus<'_>) {
-    state.consensus.standing.agreed = height;
+    state.consensus.status_poll.agreed = height;
     let silent: Vec<NodeId> = others(ctx, state, ctx.me).into_iter().filter(|node| !voters.contains(node)).collect();
     mark_unconfirmed(ctx, state, &silent, bus);
 }
 
 /// Treats a vote for this leader's current or last block as confirmation that the voter is up to date.
 pub fn handle_vote(ctx: &Context<ItChain>, state: &mut State, from: NodeId, id: StateId, bus: &mut Bus<'_>) {
-    if id.proposer != ctx.me || state.consensus.standing.leads_in != Some(id.term) {
+    if id.proposer != ctx.me || state.consensus.status_poll.leads_in != Some(id.term) {
         return;
     }
     if id.height >= state.blockchain.chain.height() {
@@ -88,7 +88,7 @@ pub fn receive(
 
 /// Stops polling a peer, because it is up to date or has left.
 pub fn stop_polling(state: &mut State, node: NodeId, bus: &mut Bus<'_>) {
-    let unheard = &mut state.consensus.standing.unheard;
+    let unheard = &mut state.consensus.status_poll.unheard;
     if unheard.remove(&node) && unheard.is_empty() {
         cancel_poll(state, bus);
     }
@@ -96,12 +96,12 @@ pub fn stop_polling(state: &mut State, node: NodeId, bus: &mut Bus<'_>) {
 
 /// Polls the unconfirmed peers when the timer fires.
 pub fn ask(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
-    let standing = &mut state.consensus.standing;
-    let unheard = ctx.rules.whom_to_ask(standing.leads_in, standing.unheard.iter().copied());
+    let status_poll = &mut state.consensus.status_poll;
+    let unheard = ctx.rules.whom_to_ask(status_poll.leads_in, status_poll.unheard.iter().copied());
     if unheard.is_empty() {
         return;
     }
-    standing.in_vain = standing.in_vain.saturating_add(1);
+    status_poll.in_vain = status_poll.in_vain.saturating_add(1);
     poll(ctx, state, &unheard, bus);
     schedule_poll(ctx, state, bus);
 }
@@ -119,13 +119,13 @@ pub fn status_message(state: &State, is_asking: bool) -> Message {
 }
 
 fn schedule_poll(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
-    let doublings = state.consensus.standing.in_vain.min(DOUBLINGS_MAX);
-    let wait_ms = ctx.params.patience_ms.saturating_mul(1 << doublings);
+    let doublings = state.consensus.status_poll.in_vain.min(DOUBLINGS_MAX);
+    let wait_ms = ctx.params.leader_timeout_ms.saturating_mul(1 << doublings);
     bus.set_timer(Timer::Standing, Delay::exactly(wait_ms));
 }
 
 fn cancel_poll(state: &mut State, bus: &mut Bus<'_>) {
-    state.consensus.standing.in_vain = 0;
+    state.consensus.status_poll.in_vain = 0;
     bus.cancel_timer(Timer::Standing);
 }
 
@@ -196,7 +196,7 @@ mod tests {
         bench.receive(3, answer(1, 0, 0));
         let last = bench.receive(1, answer(1, 0, 0));
         assert!(last.contains(&Effect::CancelTimer(Timer::Standing)));
-        assert_eq!((asked(&mut bench), bench.state.consensus.standing.in_vain), (vec![], 0));
+        assert_eq!((asked(&mut bench), bench.state.consensus.status_poll.in_vain), (vec![], 0));
         assert_eq!(wait_ms(&bench.connect(1)), None, "it was connected already");
         assert_eq!(asked(&mut Bench::leader(4, &["ask_standing"])), []);
     }

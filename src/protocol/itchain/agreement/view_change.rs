@@ -33,7 +33,7 @@ pub fn wait_for_leader(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<
 pub fn committed(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     state.consensus.given_up = SortedMap::new();
     state.consensus.in_vain = 0;
-    state.consensus.standing.timeouts = 0;
+    state.consensus.status_poll.timeouts = 0;
     if state.consensus.is_waiting {
         state.consensus.is_waiting = false;
         bus.cancel_timer(Timer::View);
@@ -51,7 +51,7 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
     if !is_waiting_for || !ctx.rules.changes_views() {
         return;
     }
-    state.consensus.standing.timeouts = membership::SILENT_TIMEOUTS.min(state.consensus.standing.timeouts + 1);
+    state.consensus.status_poll.timeouts = membership::SILENT_TIMEOUTS.min(state.consensus.status_poll.timeouts + 1);
     let has_begun = vote.is_some() || state.consensus.round.is_some();
     let can_finish =
         consensus::has_enough_peers(ctx, state) || (has_begun && consensus::can_change_members(ctx, state));
@@ -60,7 +60,7 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
         wait(ctx, state, true, bus);
         return;
     }
-    let left_ms = state.consensus.standing.patience_left_ms;
+    let left_ms = state.consensus.status_poll.timeout_left_ms;
     if left_ms > 0 && (is_first_part(ctx, state) || may_only_be_slow(ctx, state)) {
         repeat(ctx, state, bus);
         return set_timer(ctx, state, left_ms, bus);
@@ -106,7 +106,7 @@ pub fn receive(ctx: &Context<ItChain>, state: &mut State, from: NodeId, vote: &G
         return;
     }
     let own = state.blockchain.chain.height();
-    if ctx.rules.tells_height(own, vote.height) {
+    if ctx.rules.sends_height(own, vote.height) {
         bus.deliver(from, Message::Height(own));
     } else if vote.height > own {
         bus.publish(Topic::PeerAhead(from));
@@ -181,8 +181,11 @@ fn must_join(ctx: &Context<ItChain>, state: &State, from: NodeId, vote: &GivenUp
 
 /// Whether the part of the leader timeout that has ended was its first, so that nothing has been repeated yet.
 fn is_first_part(ctx: &Context<ItChain>, state: &State) -> bool {
-    let whole_ms = ctx.rules.patience(&ctx.params, state.consensus.in_vain).map_or(0, |patience| patience.min_ms);
-    state.consensus.standing.patience_left_ms == whole_ms - ctx.rules.repeat_interval_ms(&ctx.params, whole_ms)
+    let whole_ms = ctx
+        .rules
+        .leader_timeout(&ctx.params, state.consensus.in_vain)
+        .map_or(0, |leader_timeout| leader_timeout.min_ms);
+    state.consensus.status_poll.timeout_left_ms == whole_ms - ctx.rules.repeat_interval_ms(&ctx.params, whole_ms)
 }
 
 /// Whether what this node waits for can still succeed, so that it is worth the rest of a long timeout.
@@ -265,9 +268,9 @@ fn has_sent(state: &State) -> bool {
 }
 
 fn wait(ctx: &Context<ItChain>, state: &mut State, should_restart: bool, bus: &mut Bus<'_>) {
-    let Some(patience) = ctx.rules.patience(&ctx.params, state.consensus.in_vain) else { return };
+    let Some(leader_timeout) = ctx.rules.leader_timeout(&ctx.params, state.consensus.in_vain) else { return };
     if should_restart || !state.consensus.is_waiting {
-        set_timer(ctx, state, patience.min_ms, bus);
+        set_timer(ctx, state, leader_timeout.min_ms, bus);
     }
 }
 
@@ -275,7 +278,7 @@ fn wait(ctx: &Context<ItChain>, state: &mut State, should_restart: bool, bus: &m
 fn set_timer(ctx: &Context<ItChain>, state: &mut State, left_ms: u32, bus: &mut Bus<'_>) {
     let part_ms = ctx.rules.repeat_interval_ms(&ctx.params, left_ms);
     state.consensus.is_waiting = true;
-    state.consensus.standing.patience_left_ms = left_ms - part_ms;
+    state.consensus.status_poll.timeout_left_ms = left_ms - part_ms;
     bus.set_timer(Timer::View, Delay::exactly(part_ms));
 }
 

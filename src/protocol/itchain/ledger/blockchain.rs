@@ -84,7 +84,7 @@ pub fn catch_up(ctx: &Context<ItChain>, state: &mut State, from: Option<NodeId>,
 /// Sends this node's chain height to a peer, which may have been away and missed blocks.
 pub fn send_height(ctx: &Context<ItChain>, state: &State, peer: NodeId, bus: &mut Bus<'_>) {
     let height = state.blockchain.chain.height();
-    if ctx.rules.tells_height(height, 0) {
+    if ctx.rules.sends_height(height, 0) {
         bus.deliver(peer, Message::Height(height));
     }
 }

@@ -94,7 +94,7 @@ pub fn request_vote(ctx: &Context<ItChain>, state: &mut State, from: NodeId, ter
     }
     if peers.phase == Phase::Normal && peers.leader.is_some() {
         bus.note(Note::HasLeader { from, leader: state.leader() });
-        if ctx.rules.tells_candidates() {
+        if ctx.rules.informs_candidates() {
             bus.deliver(from, Message::Table(table_of(state)));
         }
         if ctx.rules.checks_leader()
@@ -175,8 +175,8 @@ pub fn handle_reported_leader(
     leader: Leader,
     bus: &mut Bus<'_>,
 ) {
-    let settles = state.peers.leader.is_some_and(|own| ctx.rules.settles(&ctx.roster, own, leader));
-    if settles && state.peers.table().contains(&leader.node) {
+    let prefers = state.peers.leader.is_some_and(|own| ctx.rules.prefers(&ctx.roster, own, leader));
+    if prefers && state.peers.table().contains(&leader.node) {
         bus.note(Note::AdoptsLeader { from, leader: leader.node });
         follow(ctx, state, leader, bus);
     } else {
@@ -302,7 +302,7 @@ fn become_candidate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>
     let peers = &mut state.peers;
     peers.phase = Phase::Candidate;
     peers.ballot = Ballot::new(term, ctx.rules.own_vote(ctx.me));
-    if ctx.rules.counts_anew() {
+    if ctx.rules.counts_per_round() {
         peers.votes.clear();
         peers.votes_counted = 0;
     }

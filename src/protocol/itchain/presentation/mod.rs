@@ -47,7 +47,7 @@ impl Describe for ItChain {
         relations: table::RELATIONS,
         sheets: table::SHEETS,
         workload: workload::WORKLOAD,
-        search_starts: table::OPENINGS,
+        search_starts: table::SEARCH_STARTS,
         facts: table::FACTS,
         messages: &Messages,
         timers: &Timers,

@@ -443,7 +443,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             .plainly("@ ~wait in vain for a new block")
             .at_most(Importance::Detail)
             .label("view change"),
-        Note::GivesUpOn(_) if state.is_some_and(|state| state.consensus.standing.leads_in.is_some()) => {
+        Note::GivesUpOn(_) if state.is_some_and(|state| state.consensus.status_poll.leads_in.is_some()) => {
             say("@ ~time out waiting for votes", &[])
                 .plainly("@ ~get too few votes for ~its block")
                 .missing(Missed::Anyone)

@@ -319,7 +319,7 @@ pub static RELATIONS: &[Relation<ItChain>] = &[
 pub static SHEETS: &[Sheet<ItChain>] = &[blocks::BLOCKS];
 
 /// The checker's start states.
-pub static OPENINGS: &[SearchStart] = &[
+pub static SEARCH_STARTS: &[SearchStart] = &[
     SearchStart {
         id: "block",
         title: "a transaction on its way",

@@ -20,7 +20,7 @@ impl Rules {
     }
 
     /// Whether a node reports its chain height to a peer, given the peer's known height.
-    pub fn tells_height(&self, own: Height, theirs: Height) -> bool {
+    pub fn sends_height(&self, own: Height, theirs: Height) -> bool {
         self.catch_up && own > theirs
     }
 }
@@ -32,7 +32,7 @@ mod tests {
 
     #[test]
     fn height_is_reported_only_to_lagging_peers() {
-        let tells = |own, theirs| on_and_off(CARD.id, |rules: &Rules| rules.tells_height(own, theirs));
-        assert_eq!((tells(2, 1), tells(1, 1), tells(0, 1)), ((true, false), (false, false), (false, false)));
+        let sends = |own, theirs| on_and_off(CARD.id, |rules: &Rules| rules.sends_height(own, theirs));
+        assert_eq!((sends(2, 1), sends(1, 1), sends(0, 1)), ((true, false), (false, false), (false, false)));
     }
 }

@@ -14,7 +14,7 @@ pub const CARD: RuleInfo = RuleInfo {
 
 impl Rules {
     /// Whether a candidate forgets the votes of earlier rounds.
-    pub fn counts_anew(&self) -> bool {
+    pub fn counts_per_round(&self) -> bool {
         self.count_anew
     }
 

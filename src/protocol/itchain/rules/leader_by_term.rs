@@ -27,7 +27,7 @@ impl Rules {
 
     /// Whether a node switches to another leader of the same term. Two such leaders are legitimate, because there is no
     /// election below four nodes.
-    pub fn settles(&self, roster: &Roster, own: Leader, theirs: Leader) -> bool {
+    pub fn prefers(&self, roster: &Roster, own: Leader, theirs: Leader) -> bool {
         self.leader_by_term && theirs.term == own.term && theirs.is_named_before(own, roster)
     }
 }

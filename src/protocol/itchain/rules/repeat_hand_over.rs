@@ -17,6 +17,6 @@ impl Rules {
     /// How long a follower waits to hear from a new leader; `None` if it never asks. The leader's first status poll
     /// comes in half of this time.
     pub(crate) fn hand_over_timeout_ms(&self, params: &Params) -> Option<u32> {
-        (self.repeat_hand_over && self.rotates()).then(|| params.patience_ms.saturating_mul(2))
+        (self.repeat_hand_over && self.rotates()).then(|| params.leader_timeout_ms.saturating_mul(2))
     }
 }

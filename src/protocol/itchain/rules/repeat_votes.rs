@@ -17,6 +17,6 @@ impl Rules {
     /// The part of a leader timeout after which a node repeats its messages: the timeout after its first doubling.
     pub(crate) fn repeat_interval_ms(&self, params: &Params, timeout_ms: u32) -> u32 {
         let repeats = self.repeat_votes && self.agrees_on_members(params);
-        if repeats { timeout_ms.min(params.patience_ms.saturating_mul(2)) } else { timeout_ms }
+        if repeats { timeout_ms.min(params.leader_timeout_ms.saturating_mul(2)) } else { timeout_ms }
     }
 }

@@ -15,7 +15,7 @@ pub const CARD: RuleInfo = RuleInfo {
 
 impl Rules {
     /// Whether a node that has a leader answers a candidate with its table.
-    pub fn tells_candidates(&self) -> bool {
+    pub fn informs_candidates(&self) -> bool {
         self.tell_candidates
     }
 }

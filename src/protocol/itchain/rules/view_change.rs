@@ -26,9 +26,9 @@ impl Rules {
     }
 
     /// The leader timeout after the given number of abandoned leaders; `None` if the node waits forever.
-    pub fn patience(&self, params: &Params, in_vain: u8) -> Option<Delay> {
+    pub fn leader_timeout(&self, params: &Params, in_vain: u8) -> Option<Delay> {
         let doublings = in_vain.saturating_sub(1).min(DOUBLINGS_MAX);
-        self.view_change.then(|| Delay::exactly(params.patience_ms.saturating_mul(1 << doublings)))
+        self.view_change.then(|| Delay::exactly(params.leader_timeout_ms.saturating_mul(1 << doublings)))
     }
 
     /// The lock that a node takes on seeing a quorum of Prevotes in this round. It also holds under later leaders.

@@ -12,7 +12,7 @@ use crate::*;
 fn with_newcomers(nodes: u16) -> Bench {
     let mut bench = Bench::leader(nodes, &[]);
     bench.state.ivm.members.nodes = Arc::new((0..4).map(NodeId).collect());
-    bench.state.consensus.standing.unheard.clear();
+    bench.state.consensus.status_poll.unheard.clear();
     bench
 }
 
@@ -145,7 +145,7 @@ fn commit(bench: &mut Bench, votes: &[Message; 2]) {
 fn a_late_vote_admits_a_newcomer_unless_it_has_reconnected_since() {
     for reconnects in [false, true] {
         let mut bench = with_newcomers(5);
-        bench.state.consensus.standing.unheard.insert(NodeId(4));
+        bench.state.consensus.status_poll.unheard.insert(NodeId(4));
         let first = propose(&mut bench);
         commit(&mut bench, &first);
         let second = propose(&mut bench);

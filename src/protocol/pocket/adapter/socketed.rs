@@ -163,19 +163,19 @@ impl<P: Protocol> Default for RulesOf<P> {
 }
 
 impl<P: Protocol> RuleSet for RulesOf<P> {
-    fn cards() -> &'static [RuleInfo] {
-        cached::<Self, _>("cards", || [P::Rules::cards(), Rules::cards()].concat())
+    fn infos() -> &'static [RuleInfo] {
+        cached::<Self, _>("infos", || [P::Rules::infos(), Rules::infos()].concat())
     }
 
     fn is_on(&self, index: usize) -> bool {
-        match index.checked_sub(P::Rules::cards().len()) {
+        match index.checked_sub(P::Rules::infos().len()) {
             None => self.inner.is_on(index),
             Some(index) => self.net.is_on(index),
         }
     }
 
     fn switch(&mut self, index: usize, on: bool) {
-        match index.checked_sub(P::Rules::cards().len()) {
+        match index.checked_sub(P::Rules::infos().len()) {
             None => self.inner.switch(index, on),
             Some(index) => self.net.switch(index, on),
         }
@@ -186,7 +186,7 @@ impl<P: Protocol> RuleSet for RulesOf<P> {
     }
 
     fn presets() -> &'static [RulePreset] {
-        if P::Rules::cards().is_empty() { Rules::presets() } else { P::Rules::presets() }
+        if P::Rules::infos().is_empty() { Rules::presets() } else { P::Rules::presets() }
     }
 
     fn groups() -> &'static [RuleGroup] {
@@ -223,10 +223,10 @@ impl<P: Protocol> ParamSet for ParamsOf<P> {
         self.inner.gaps()
     }
 
-    fn cards(&self) -> Vec<ParamInfo> {
-        let mut cards = self.inner.cards();
-        cards.extend(self.net.cards());
-        cards
+    fn infos(&self) -> Vec<ParamInfo> {
+        let mut infos = self.inner.infos();
+        infos.extend(self.net.infos());
+        infos
     }
 
     fn set(&mut self, id: &str, value: &str) -> Result<(), ParamError> {
@@ -414,7 +414,7 @@ impl<P: Protocol> Protocol for Socketed<P> {
     fn importance(note: &Note<P>) -> Option<Importance> {
         match note {
             Note::Inner(note) => P::importance(note),
-            Note::Net(note) if P::Rules::cards().is_empty() => Some(narration::importance(note)),
+            Note::Net(note) if P::Rules::infos().is_empty() => Some(narration::importance(note)),
             Note::Net(note) => Some(narration::importance_as_transport(note)),
             Note::NoMessage(_) => Some(Importance::Detail),
         }
@@ -433,7 +433,7 @@ impl<P: Protocol> Protocol for Socketed<P> {
         let watched = fingerprint_of(&(inner.watched, state.net.digest()));
         // For a protocol without its own membership, use the set of connected peers.
         let peers = || state.net.open_peers().collect::<SortedSet<NodeId>>();
-        let members = if P::Rules::cards().is_empty() { fingerprint_of(&peers()) } else { inner.members };
+        let members = if P::Rules::infos().is_empty() { fingerprint_of(&peers()) } else { inner.members };
         let news = fingerprint_of(&(inner.news, state.net.news()));
         KeyFields { members, watched, news, ..inner }
     }

@@ -41,7 +41,7 @@ impl Net {
         self.keep(Broadcast::new(id, text, top.saturating_add(1)));
         acts.push(Act::from(BroadcastNote::Broadcasts { id, nodes: ring.len() }));
         self.forward(env, id, top.saturating_add(1), acts);
-        for to in env.rules.told_directly(&ring) {
+        for to in env.rules.direct_recipients(&ring) {
             self.send_copy(env, Sending { id, to, level: 0, is_second: false }, acts);
         }
         self.plan_clean_up(env, id, acts);
@@ -168,7 +168,7 @@ impl Net {
         self.offer(env, id, Neighbour { steps, ..past }, acts);
         self.offer_again(env, id, acts);
         // All of the neighbour's responses may be arriving too late, so eventually send the copy unasked.
-        let silent = self.neighbour(env, past).filter(|_| env.rules.tells_unasked(rounds));
+        let silent = self.neighbour(env, past).filter(|_| env.rules.offers_unasked(rounds));
         silent.into_iter().for_each(|to| self.send_to_neighbour(env, id, to, acts));
     }
 

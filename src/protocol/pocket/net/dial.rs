@@ -37,7 +37,7 @@ impl Net {
     pub fn disconnect(&mut self, env: &Env<'_>, peer: NodeId, over: Connection, acts: &mut Acts) {
         let Some(id) = self.socket_over(peer, over) else { return };
         if let Some(pooled) = self.sockets.get_mut(&id) {
-            pooled.is_told = false;
+            pooled.is_reported = false;
             pooled.owner = Owner::Pool;
         }
         self.with(env, id, acts, |socket, out| socket.close(CloseCause::ByUser, env, out));
@@ -122,7 +122,7 @@ impl Net {
             used: self.uses,
             retires: false,
             heard: 0,
-            is_told: false,
+            is_reported: false,
             silence: Silence::None,
             may_be_stale: false,
             waiting: VecDeque::new(),
@@ -266,7 +266,7 @@ impl Net {
             _ = self.submit_to(env, (peer, id), QueuedWrite::domain(&claim, None), acts);
             // The write may have closed the socket.
             if let Some(pooled) = self.sockets.get_mut(&id) {
-                pooled.is_told = true;
+                pooled.is_reported = true;
                 acts.push(Act::Opened { peer, over });
             }
         }
@@ -278,14 +278,16 @@ impl Net {
     /// Handles a claim: the peer's consensus layer requested this connection.
     pub(super) fn claimed(&mut self, id: SocketId, acts: &mut Acts) {
         let Some(pooled) = self.sockets.get_mut(&id) else { return };
-        let (peer, Some(over), false) = (pooled.socket.peer(), pooled.socket.over(), pooled.is_told) else { return };
+        let (peer, Some(over), false) = (pooled.socket.peer(), pooled.socket.over(), pooled.is_reported) else {
+            return;
+        };
         // Only the dialler can claim a connection.
         if pooled.socket.kind() != Kind::Inbound {
             acts.push(Act::Note(NetNote::BadDomainMessage(peer)));
             return;
         }
         pooled.owner = Owner::Consensus;
-        pooled.is_told = true;
+        pooled.is_reported = true;
         acts.push(Act::Opened { peer, over });
     }
 
@@ -323,7 +325,7 @@ impl Net {
     /// Removes a closed socket from the pool and fails everything that was waiting on it.
     pub(super) fn ended(&mut self, env: &Env<'_>, id: SocketId, acts: &mut Acts) {
         let Some(pooled) = self.sockets.remove(&id) else { return };
-        let Pooled { socket, owner, is_told, waiting, retires, silence, .. } = pooled;
+        let Pooled { socket, owner, is_reported, waiting, retires, silence, .. } = pooled;
         if retires {
             acts.push(Act::CancelTimer(NetTimer::Retire(id)));
         }
@@ -342,7 +344,7 @@ impl Net {
         self.fail_all(env, id, acts);
         acts.push(Act::Note(NetNote::PeerDisconnected { id, peer }));
         let is_failed_dial = owner == Owner::Consensus && socket.kind() == Kind::Outbound;
-        if is_told || is_failed_dial {
+        if is_reported || is_failed_dial {
             acts.push(Act::Ended { peer, over: socket.over().unwrap_or_else(|| no_connection(env.me)) });
         }
         for write in waiting {

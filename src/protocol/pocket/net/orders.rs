@@ -72,7 +72,7 @@ impl Net {
                 self.submit_order(env, *to, QueuedWrite::raw(PING, Some(WriteReason::Ping(order.clone()))), acts);
                 return None;
             }
-            Order::Broadcast { text } => Reply::Told(self.start_broadcast(env, text.clone(), acts)),
+            Order::Broadcast { text } => Reply::BroadcastStarted(self.start_broadcast(env, text.clone(), acts)),
             Order::Raw { to, bytes } => {
                 let Some(id) = self.best_with(env, *to) else { return Some(Reply::NoSocket) };
                 let Some(receipt) = self.expect_taken(id, order, env.request_id) else {

@@ -161,7 +161,7 @@ pub enum Reply {
     Alive,
     /// A ping failed or its response was not `PONG`.
     NotAlive,
-    Told(BroadcastId),
+    BroadcastStarted(BroadcastId),
     WillFail(Fault),
     Stalled,
     Drained,
@@ -209,7 +209,7 @@ pub struct Pooled {
     /// The number of bytes received at the last retirement check.
     pub(super) heard: u64,
     /// Whether the consensus layer was notified that it is open.
-    pub(super) is_told: bool,
+    pub(super) is_reported: bool,
     pub(super) silence: Silence,
     /// The peer dialled again while this socket was open, so it may have restarted and lost its end.
     pub(super) may_be_stale: bool,
@@ -320,7 +320,7 @@ impl Reply {
             | Self::Wrote(_)
             | Self::Answered(_)
             | Self::Alive
-            | Self::Told(_)
+            | Self::BroadcastStarted(_)
             | Self::WillFail(_)
             | Self::Stalled
             | Self::Drained => false,

@@ -105,7 +105,7 @@ impl Net {
                 self.drop_write(env, to, write, Reply::TooMuchWaits, acts);
                 return Some(Reply::TooMuchWaits);
             };
-            let what = write.outgoing(Purpose::Told { receipt });
+            let what = write.outgoing(Purpose::Receipted { receipt });
             return match self.with(env, id, acts, |socket, out| socket.write(env, &write.body, what, out))? {
                 Ok(_) => None,
                 Err(error) => {

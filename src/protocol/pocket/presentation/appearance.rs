@@ -1,6 +1,6 @@
 //! How the page draws the sockets: alone, with their own columns and diagrams, or underneath another protocol.
 
-use super::explain::read_words;
+use super::explain::read_label;
 use super::table::{Node, inner};
 use super::{carried, diagrams};
 use crate::adapter::null_sink::NullSink;
@@ -65,7 +65,7 @@ pub fn drawing<P: Describe>(node: &Node<'_, P>, column: &str) -> Option<Drawing>
     };
     let label = match socket.read_routine() {
         routine @ (ReadRoutine::BlockedBySink | ReadRoutine::StuckAt { .. }) => {
-            format!("waits for {}", read_words(routine))
+            format!("waits for {}", read_label(routine))
         }
         _ => label,
     };

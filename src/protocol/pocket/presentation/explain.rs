@@ -8,18 +8,18 @@ use crate::net::NetTimer;
 use crate::node::Roster;
 use crate::socket::SocketTimer;
 use crate::view::count_of;
-use crate::wire::decoded::{Decoded, header_words};
+use crate::wire::decoded::{Decoded, header_text};
 use crate::wire::domain_message::{DomainMessage, Payload};
 use crate::wire::handshake::HELLO_BYTES;
 use crate::wire::{HEADER_BYTES, Header, Wire};
 
 pub use cells::{
-    error_name, error_word, kind_word, read_name, read_words, reply_name, routine_word, tone, write_name, write_words,
+    error_name, error_word, kind_word, read_label, read_name, reply_name, routine_word, tone, write_label, write_name,
 };
 
 /// Describes a message: its decoded header fields and its content, or its bytes in hex.
 pub fn envelope(wire: &Wire, decoded: &Decoded, carried: Option<String>, roster: &Roster) -> String {
-    let header = |header: &Header| header_words(header);
+    let header = |header: &Header| header_text(header);
     match (decoded, wire) {
         (Decoded::Credit(upto), _) => format!("up to byte {upto}"),
         (Decoded::End(at), _) => format!("at byte {at}"),

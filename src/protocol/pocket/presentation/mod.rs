@@ -37,7 +37,7 @@ impl<P: Describe> Describe for Socketed<P> {
         proof: P::DESCRIPTION.proof,
         tolerance: P::DESCRIPTION.tolerance,
         convergence_timeout_ms: |params| {
-            (P::DESCRIPTION.convergence_timeout_ms)(&params.inner) + params.net.patience_ms()
+            (P::DESCRIPTION.convergence_timeout_ms)(&params.inner) + params.net.recovery_ms()
         },
         health: health::assess,
         warnings: warnings::<P>,

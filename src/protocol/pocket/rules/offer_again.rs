@@ -34,7 +34,7 @@ impl Rules {
     }
 
     /// Whether a node that ignores offers is sent the broadcast anyway.
-    pub fn tells_unasked(&self, rounds: u8) -> bool {
+    pub fn offers_unasked(&self, rounds: u8) -> bool {
         self.offer_again && rounds > ASKED_ROUNDS
     }
 }
@@ -49,8 +49,8 @@ mod tests {
         let waits = [0, 1, 5, 31, 32].map(|rounds| with.offers_again_after_ms(200, rounds));
         assert_eq!(waits, [Some(200), Some(400), Some(6_400), Some(6_400), None]);
         assert_eq!(without.offers_again_after_ms(200, 0), None);
-        assert_eq!([3, 4].map(|rounds| with.tells_unasked(rounds)), [false, true]);
-        assert!(!without.tells_unasked(9));
+        assert_eq!([3, 4].map(|rounds| with.offers_unasked(rounds)), [false, true]);
+        assert!(!without.offers_unasked(9));
         assert_eq!(Rules { clean_up: false, ..with }.offers_again_after_ms(200, 0), None);
     }
 }

@@ -21,11 +21,11 @@ impl Rules {
 
     /// The nodes to which the source (the first of the ring) sends a copy that must not be forwarded: all others
     /// without a tree, and the redundant targets with one.
-    pub fn told_directly(&self, ring: &[NodeId]) -> Vec<NodeId> {
+    pub fn direct_recipients(&self, ring: &[NodeId]) -> Vec<NodeId> {
         if !self.rain_tree {
             return ring.iter().skip(1).copied().collect();
         }
         let first = places(ring.len(), levels(ring.len())).filter_map(|place| ring.get(place).copied());
-        self.told_twice(first.collect())
+        self.redundant_recipients(first.collect())
     }
 }

@@ -14,7 +14,7 @@ pub const CARD: RuleInfo = RuleInfo {
 
 impl Rules {
     /// The first targets to which the source of a broadcast sends a second copy.
-    pub fn told_twice(&self, first: Vec<NodeId>) -> Vec<NodeId> {
+    pub fn redundant_recipients(&self, first: Vec<NodeId>) -> Vec<NodeId> {
         if self.redundancy { first } else { Vec::new() }
     }
 }
@@ -25,7 +25,8 @@ mod tests {
 
     #[test]
     fn without_the_rule_no_second_copy_is_sent() {
-        let told = |redundancy| Rules { redundancy, ..Rules::default() }.told_twice(vec![NodeId(1)]).len();
-        assert_eq!([true, false].map(told), [1, 0]);
+        let recipients =
+            |redundancy| Rules { redundancy, ..Rules::default() }.redundant_recipients(vec![NodeId(1)]).len();
+        assert_eq!([true, false].map(recipients), [1, 0]);
     }
 }

@@ -45,7 +45,7 @@ pub enum Purpose {
     #[default]
     Plain,
     /// A plain payload whose acceptance by the link is reported with this receipt number.
-    Told { receipt: u32 },
+    Receipted { receipt: u32 },
     /// A request with this timeout.
     Request { within_ms: u32 },
     /// The response to the peer's request with this nonce. A nonce of 0 makes it a plain payload.

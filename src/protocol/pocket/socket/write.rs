@@ -31,7 +31,7 @@ impl Socket {
             return Err(SocketError::PayloadTooBig { got, accepted });
         }
         let (nonce, is_response) = match what.purpose {
-            Purpose::Plain | Purpose::Told { .. } => (0, false),
+            Purpose::Plain | Purpose::Receipted { .. } => (0, false),
             Purpose::Request { within_ms } => (self.ask(within_ms, env, out)?, false),
             Purpose::Response { nonce } => (nonce, nonce != 0 && env.rules.marks_answers()),
         };
@@ -233,7 +233,7 @@ impl Socket {
 }
 
 fn receipt_of(what: Outgoing) -> Option<u32> {
-    if let Purpose::Told { receipt } = what.purpose { Some(receipt) } else { None }
+    if let Purpose::Receipted { receipt } = what.purpose { Some(receipt) } else { None }
 }
 
 fn is_request(what: Outgoing) -> bool {

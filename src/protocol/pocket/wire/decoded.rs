@@ -130,7 +130,7 @@ pub(crate) fn label(wire: &Wire, decoded: &Decoded) -> Option<String> {
         }
         Decoded::Part(_) => Some(count_of(count_chunks(bytes)?, "chunk")),
         Decoded::Bytes => Some(match bytes.split_first_chunk().map(|(head, body)| (Header::decode(*head), body)) {
-            // The length tells a chunk from bytes in the middle of a body.
+            // The length distinguishes a chunk from bytes in the middle of a body.
             Some((Err(error), body)) if u32::try_from(body.len()) == Ok(error.length) => {
                 format!("bad flags 0x{:02x}", error.flags)
             }
@@ -152,7 +152,7 @@ fn count_chunks(mut bytes: &[u8]) -> Option<u64> {
 }
 
 /// A header in hex with its fields named: `18 00000000 0000000b: domain, json, nonce 0, 11 bytes`.
-pub fn header_words(header: &Header) -> String {
+pub fn header_text(header: &Header) -> String {
     let hex = |bytes: &[u8]| bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>();
     let bytes = header.encode();
     let (flags, rest) = bytes.split_at(1);

@@ -150,8 +150,8 @@ fn starvation(cluster: &Cluster<'_>, electable: &[(NodeId, &State)]) -> Option<A
 }
 
 fn election(cluster: &Cluster<'_>, electable: &[(NodeId, &State)]) -> Assessment {
-    let standing = electable.iter().filter(|(_, state)| matches!(state.role, Role::Candidate | Role::PreCandidate));
-    let candidates: Vec<NodeId> = standing.map(|(node, _)| *node).collect();
+    let campaigning = electable.iter().filter(|(_, state)| matches!(state.role, Role::Candidate | Role::PreCandidate));
+    let candidates: Vec<NodeId> = campaigning.map(|(node, _)| *node).collect();
     if !candidates.is_empty() {
         let verb = if candidates.len() == 1 { "asks" } else { "ask" };
         return Recovering

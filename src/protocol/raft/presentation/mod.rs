@@ -46,7 +46,7 @@ impl Describe for Raft {
         column_domain,
         relations: table::RELATIONS,
         workload: workload::WORKLOAD,
-        search_starts: table::OPENINGS,
+        search_starts: table::SEARCH_STARTS,
         facts: table::FACTS,
         messages: &Messages,
         timers: &Timers,

@@ -197,7 +197,7 @@ pub static RELATIONS: &[Relation<Raft>] = &[
 ];
 
 /// The checker's start states, from a fresh cluster to situations that are a few steps from a known counterexample.
-pub static OPENINGS: &[SearchStart] = &[
+pub static SEARCH_STARTS: &[SearchStart] = &[
     SearchStart {
         id: "paper",
         title: "a fresh cluster with the rules of the paper",

@@ -119,8 +119,8 @@ pub fn heartbeat(term: Term) -> Message {
 pub fn preset_rules(preset: &str) -> Rules {
     let on = Rules::presets().iter().find(|known| known.id == preset).expect("the ladder exists").rules;
     let mut rules = Rules::default();
-    for (index, card) in Rules::cards().iter().enumerate() {
-        rules.switch(index, on.contains(&card.id));
+    for (index, rule) in Rules::infos().iter().enumerate() {
+        rules.switch(index, on.contains(&rule.id));
     }
     rules
 }

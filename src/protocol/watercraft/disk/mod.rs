@@ -17,7 +17,7 @@ pub struct Durable {
 }
 
 impl Durable {
-    /// Whether it tells of no earlier start.
+    /// Whether it records no earlier start.
     pub(crate) fn is_empty(&self) -> bool {
         self.addresses.is_empty() && self.starts == 0
     }

@@ -54,7 +54,7 @@ pub fn replace_unreachable_host(ctx: &Context<WaterCraft>, state: &mut State, ou
     // Wait out the ping timeout, which handles a host that is simply dead.
     let host = state.host;
     let count = state.replaced.count(host);
-    if u32::from(state.replaced.ticks) <= ctx.params.patience_tenths.div_ceil(10) || count >= REPLACED_MAX {
+    if u32::from(state.replaced.ticks) <= ctx.params.ping_timeout_tenths.div_ceil(10) || count >= REPLACED_MAX {
         return;
     }
     Arc::make_mut(&mut state.replaced.counts).insert(host, count + 1);

@@ -149,7 +149,7 @@ pub static RELATIONS: &[Relation<WaterCraft>] = &[
 ];
 
 /// The checker's start states: a network that has converged, one whose nodes have just started, and two that are merging.
-pub static OPENINGS: &[SearchStart] = &[
+pub static SEARCH_STARTS: &[SearchStart] = &[
     SearchStart {
         id: "settled",
         title: "a network that has its host",

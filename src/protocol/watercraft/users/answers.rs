@@ -30,8 +30,8 @@ pub enum RequestError {
 /// The result of a successful request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Success {
-    Told(u32),
-    ToldHost(NodeId),
+    SentToPeers(u32),
+    SentToHost(NodeId),
     Dials(NodeId),
     AskedHost(NodeId),
     Set,
@@ -74,8 +74,8 @@ pub fn refusal(why: RequestError, me: NodeId, roster: &Roster) -> String {
 pub fn success(done: Success, me: NodeId, roster: &Roster) -> String {
     let me = roster.name(me);
     match done {
-        Success::Told(count) => format!("{me} told {}.", peers(count)),
-        Success::ToldHost(host) => format!("{me} told its host {}, which tells the others.", roster.name(host)),
+        Success::SentToPeers(count) => format!("{me} told {}.", peers(count)),
+        Success::SentToHost(host) => format!("{me} told its host {}, which tells the others.", roster.name(host)),
         Success::Dials(peer) => format!("{me} dials {}.", roster.name(peer)),
         Success::AskedHost(host) => format!("{me} asked its host {}.", roster.name(host)),
         Success::Deleted => format!("{me} is host: it has deleted the key and told everybody."),

@@ -143,5 +143,5 @@ fn transmit(state: &State, Pending { key, value, .. }: &Pending, out: &mut Effec
 }
 
 pub fn ping_timeout_ticks(ctx: &Context<WaterCraft>) -> u32 {
-    ctx.params.patience_tenths.div_ceil(10)
+    ctx.params.ping_timeout_tenths.div_ceil(10)
 }

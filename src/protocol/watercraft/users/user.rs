@@ -75,7 +75,7 @@ fn send_to_all(
         Role::Joining => Err(RequestError::NotIntroduced),
         Role::Member if send(state, state.host, Message::User(User::Say(text.to_owned())), out) => {
             out.note(Note::Says(1));
-            Ok(Success::ToldHost(state.host))
+            Ok(Success::SentToHost(state.host))
         }
         Role::Member => Err(RequestError::NotConnected(state.host)),
         Role::Host if state.open_len() == 0 => Err(RequestError::Alone),
@@ -83,7 +83,7 @@ fn send_to_all(
             let said = User::Said { author: ctx.me, text: text.to_owned() };
             let sent = broadcast(state, &Message::User(said), None, out);
             out.note(Note::Says(sent));
-            Ok(Success::Told(sent))
+            Ok(Success::SentToPeers(sent))
         }
     }
 }
@@ -102,7 +102,7 @@ fn send_to_peer(
         return Err(RequestError::NotConnected(to));
     }
     out.note(Note::Says(1));
-    Ok(Success::Told(1))
+    Ok(Success::SentToPeers(1))
 }
 
 fn dial_on_request(

@@ -24,7 +24,7 @@ use crate::users::answers::{RequestError, Success, success};
 use crate::users::limits::{GROUP_BYTES_MAX, GROUP_KEYS_MAX, GROUP_PENDING_MAX};
 use crate::users::pending::{PENDING_MAX, PING_TIMEOUTS_MAX, UNCONFIRMED, ping_timeout_ticks};
 
-/// What tells this start of a node from its earlier ones with the same disk, without the rule `count_starts`.
+/// What distinguishes this start of a node from its earlier ones with the same disk, without the rule `count_starts`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Boot {
     /// Its address book was empty, so no peer has a change from an earlier start.
@@ -195,7 +195,7 @@ fn choose_writer(ctx: &Context<WaterCraft>, state: &mut State, request: &Request
     }
 }
 
-/// The id before the first change of a writer. `origin` tells it from the others of this start.
+/// The id before the first change of a writer. `origin` distinguishes it from the others of this start.
 pub fn new_writer(
     ctx: &Context<WaterCraft>,
     state: &mut State,

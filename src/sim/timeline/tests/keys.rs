@@ -51,7 +51,7 @@ fn random_faults_without_a_target_are_not_key_frames() {
     while timeline.world().chaos().is_some() {
         let next = earliest(timeline.world()).expect("a fault is pending");
         timeline.push(next.due_ms, next.action, None).expect("no limit is reached");
-        if timeline.step().is_some_and(|step| step.action == Action::Befall) {
+        if timeline.step().is_some_and(|step| step.action == Action::InjectNext) {
             missed += 1;
             assert_eq!(kind(&timeline), None);
         }
@@ -65,15 +65,15 @@ fn unavailability_is_reported_after_a_timeout_without_progress() {
     for name in ["a", "b"] {
         act(&mut timeline, Action::Spawn { name: name.to_owned(), contact: None, cluster: Vec::new() });
     }
-    let is_told = |timeline: &mut Timeline<Toy>, at_ms: u64| {
+    let is_reported = |timeline: &mut Timeline<Toy>, at_ms: u64| {
         run_until(timeline, at_ms);
         timeline.push(at_ms, Action::Merge, None).expect("the action is valid");
-        matches!(timeline.standings()[1].reported(), Finding::Broken { .. })
+        matches!(timeline.statuses()[1].reported(), Finding::Broken { .. })
     };
     // No node is connected, but the reason changes whenever a counter advances.
     for at_ms in (400..=4_000).step_by(400) {
-        assert!(!is_told(&mut timeline, at_ms), "{at_ms}");
+        assert!(!is_reported(&mut timeline, at_ms), "{at_ms}");
     }
     act(&mut timeline, Action::Switch { rule: 0, on: false });
-    assert_eq!([4_499, 4_500].map(|at_ms| is_told(&mut timeline, at_ms)), [false, true]);
+    assert_eq!([4_499, 4_500].map(|at_ms| is_reported(&mut timeline, at_ms)), [false, true]);
 }

@@ -81,8 +81,8 @@ fn world_reports_frames_and_pending_writes() {
     assert!(is_slow(&world, B));
     act(&mut world, Action::Request { node: A, request: B });
     run(&mut world, 500);
-    let told = state(&world, B).count as usize;
-    assert!(told > 0 && waiting(&world) == Some((1, told)), "{told}: {:?}", waiting(&world));
+    let received = state(&world, B).count as usize;
+    assert!(received > 0 && waiting(&world) == Some((1, received)), "{received}: {:?}", waiting(&world));
     run(&mut world, 1_000);
     assert!(!is_slow(&world, B) && waiting(&world).is_none());
     act(&mut world, Action::Disk { node: None, latency_ms: Some(5) });

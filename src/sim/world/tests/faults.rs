@@ -44,7 +44,7 @@ fn previews_match_the_real_inputs_and_change_nothing() {
         number += 1;
         let action = spawned.unwrap_or(next.action);
         let before = world.fingerprint();
-        let drawn = if action == Action::Befall { world.preview_fault(next.due_ms) } else { None };
+        let drawn = if action == Action::InjectNext { world.preview_fault(next.due_ms) } else { None };
         let previewed = drawn.as_ref().unwrap_or(&action);
         let event = world.preview(next.due_ms, previewed);
         let start = world.preview_start(previewed);
@@ -200,7 +200,7 @@ fn mid_step_crash_happens_after_the_given_message_count() {
         assert_eq!((step.is_cut_short, step.posted.len()), (true, posted));
         assert!(step.is_from_outside());
         assert_eq!(world.machine(A).map(Machine::status), Some(Status::Crashed));
-        assert_eq!(world.disturbed_ms(), world.now_ms());
+        assert_eq!(world.last_intervention_ms(), world.now_ms());
         act(&mut world, Action::Restart { node: A });
         assert_eq!(world.machine(A).and_then(Machine::crash_after), None, "the pending crash is cleared");
     }
@@ -407,7 +407,7 @@ fn random_faults_are_deterministic_and_repaired_afterwards() {
     let mut world = pair_at(500);
     act(&mut world, Action::Chaos { chaos: Box::new(chaos), seed: 1, for_ms: 20_000 });
     act(&mut world, Action::Calm);
-    assert_eq!(world.apply(0, Action::Befall).err(), Some(ActionError::IsCalm));
+    assert_eq!(world.apply(0, Action::InjectNext).err(), Some(ActionError::IsCalm));
     assert!(run(&mut world, 5_000).iter().all(|step| !step.is_from_outside()));
 }
 

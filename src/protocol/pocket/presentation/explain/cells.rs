@@ -43,7 +43,7 @@ pub fn error_word(error: SocketError) -> String {
 }
 
 /// What a read routine waits for.
-pub fn read_words(routine: ReadRoutine) -> String {
+pub fn read_label(routine: ReadRoutine) -> String {
     match routine {
         ReadRoutine::Stopped => String::new(),
         ReadRoutine::Waits(StreamPosition::Header { has }) => format!("a header, {has} of {HEADER_BYTES} bytes"),
@@ -56,7 +56,7 @@ pub fn read_words(routine: ReadRoutine) -> String {
 }
 
 /// What a write routine waits for.
-pub fn write_words(routine: WriteRoutine, writers: usize) -> String {
+pub fn write_label(routine: WriteRoutine, writers: usize) -> String {
     let what = match routine {
         WriteRoutine::Stopped => return String::new(),
         WriteRoutine::WaitsForData => "something to write",
@@ -134,7 +134,7 @@ pub fn reply_name(reply: &Reply) -> String {
         | Reply::Stopped
         | Reply::EndsStream
         | Reply::Wrote(_)
-        | Reply::Told(_)
+        | Reply::BroadcastStarted(_)
         | Reply::WillFail(_)
         | Reply::Stalled
         | Reply::Drained => "done".to_owned(),

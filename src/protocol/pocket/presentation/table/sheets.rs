@@ -1,6 +1,6 @@
 //! The network module's sheets: sockets, routines, pool usage and broadcast coverage.
 
-use super::super::explain::{error_word, kind_word, read_words, tone, write_words};
+use super::super::explain::{error_word, kind_word, read_label, tone, write_label};
 use super::{Node, bad_unless_zero};
 use crate::adapter::socketed::Socketed;
 use crate::answers::broadcast;
@@ -161,7 +161,7 @@ fn read(socket: &Socket) -> (&'static str, String, &'static str) {
         ReadRoutine::Runs => ("running", "good"),
         ReadRoutine::BlockedBySink | ReadRoutine::StuckAt { .. } => ("blocked", "bad"),
     };
-    (state, read_words(routine), tone)
+    (state, read_label(routine), tone)
 }
 
 fn write(socket: &Socket) -> (&'static str, String, &'static str) {
@@ -171,7 +171,7 @@ fn write(socket: &Socket) -> (&'static str, String, &'static str) {
         WriteRoutine::WaitsForData => ("waiting", ""),
         WriteRoutine::WaitsForCredit => ("blocked", "bad"),
     };
-    (state, write_words(routine, socket.waiting_writers()), tone)
+    (state, write_label(routine, socket.waiting_writers()), tone)
 }
 
 fn pool<P: Describe>(node: &Node<'_, P>, rows: &mut SheetRows) {

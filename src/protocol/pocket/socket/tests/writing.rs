@@ -136,7 +136,7 @@ fn completions(pair: &Pair, end: usize) -> Vec<(u32, bool)> {
 }
 
 fn write_tracked(pair: &mut Pair, receipt: u32, bytes: usize) {
-    pair.write(DIALLER, &vec![b'x'; bytes], Purpose::Told { receipt }).expect("the socket is open");
+    pair.write(DIALLER, &vec![b'x'; bytes], Purpose::Receipted { receipt }).expect("the socket is open");
 }
 
 #[test]

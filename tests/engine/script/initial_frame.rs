@@ -1,14 +1,14 @@
-//! The opening frame, which a user sees first, for every protocol.
+//! The initial frame, which a user sees first, for every protocol.
 
 use consensus_lab::lab::{Lab, Limits};
 use expect_test::{Expect, expect};
 
 use super::EVERY_WORD;
 
-/// The opening frame of a run, and the nodes' cells at that frame.
+/// The initial frame of a run, and the nodes' cells at that frame.
 fn check(script: &str, expected: &Expect) {
     let mut lab = consensus_lab::lab::open(script, Some("1"), false).expect("the script is valid");
-    let frame = lab.opening();
+    let frame = lab.initial_frame();
     assert_eq!(lab.status().frames, 0, "the run's position is unchanged");
     go(&mut *lab, frame);
     let shown = lab.frame(None);
@@ -16,10 +16,10 @@ fn check(script: &str, expected: &Expect) {
     let rows: Vec<String> = shown.rows.iter().map(row).collect();
     expected.assert_eq(&format!("frame {} at {} ms: {}", shown.frame, shown.time_ms, rows.join(", ")));
     // It does not depend on how much is recorded or on the current position.
-    assert_eq!(lab.opening(), frame);
+    assert_eq!(lab.initial_frame(), frame);
     lab.run(Limits { until_ms: 60_000, events_max: 5_000 }).expect("the run advances");
     lab.seek(frame / 2, None).expect("the branch exists");
-    assert_eq!(lab.opening(), frame);
+    assert_eq!(lab.initial_frame(), frame);
 }
 
 fn go(lab: &mut dyn Lab, frame: usize) {

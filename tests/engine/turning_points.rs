@@ -1,4 +1,4 @@
-//! The mistake is a step that the failure depends on, and the heading of its table says what is wrong there.
+//! The turning point is a step that the failure depends on, and the heading of its table says what is wrong there.
 
 use consensus_lab::Registry;
 use consensus_lab::scenario::read_with;
@@ -56,7 +56,7 @@ fn the_contents_of_messages_and_of_the_disk_are_compared() {
 }
 
 #[test]
-fn the_mistake_concerns_the_nodes_that_show_the_failure() {
+fn the_turning_point_concerns_the_nodes_that_show_the_failure() {
     for (id, expected) in [
         ("watercraft/t-merge-register", "b does not resend its register to c"),
         ("watercraft/w-11-two-networks", "b ignores a new connection with m but should connect to m"),

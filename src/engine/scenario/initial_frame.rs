@@ -13,7 +13,7 @@ const LEADER_TIMEOUT_MS: u64 = 30_000;
 /// The maximum number of frames to scan, so that large clusters still open quickly.
 const SCANNED_FRAMES_MAX: usize = 20_000;
 
-/// The opening frame of the current branch: the first at which all nodes of the `nodes` line are running and there is a
+/// The initial frame of the current branch: the first at which all nodes of the `nodes` line are running and there is a
 /// leader. If there is no leader within 30 seconds, it is the frame at which the last of these nodes started. Frames
 /// that are not recorded yet are simulated in `run`, which is then discarded.
 ///
@@ -23,10 +23,10 @@ const SCANNED_FRAMES_MAX: usize = 20_000;
 /// let script = "protocol raft\nnodes Aïcha Jean Michel\nat 20s crash Jean";
 /// let scenario = scenario::read_with(&Registry::new().with::<Raft>(), script, None)?;
 /// let run = Timeline::new(scenario.beginning::<Raft>(42)?);
-/// assert!(scenario::opening(&scenario, run) > 3);
+/// assert!(scenario::initial_frame(&scenario, run) > 3);
 /// # Ok::<(), scenario::Diagnostic>(())
 /// ```
-pub fn opening<P: Presentation>(scenario: &Scenario, mut run: Timeline<P>) -> usize {
+pub fn initial_frame<P: Presentation>(scenario: &Scenario, mut run: Timeline<P>) -> usize {
     let names: Vec<&str> = scenario.networks.iter().flatten().map(String::as_str).collect();
     let mut plan = ScriptCursor::default();
     let mut cast: Vec<NodeId> = Vec::new();

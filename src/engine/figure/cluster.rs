@@ -13,7 +13,7 @@ const NAME_SIZE: f64 = 14.0;
 const NAME_SIZE_MIN: f64 = 9.5;
 /// A label that would be smaller than this is left to the table.
 const LABEL_SIZE_MIN: f64 = 5.0;
-/// Up to so many nodes have room for a line of text outside the ring.
+/// Up to this many nodes have room for a line of text outside the ring.
 const CAPTIONED_MAX: usize = 6;
 const SMALL: Font = Font::plain(11.0);
 const MESSAGE: Font = Font::bold(10.0);
