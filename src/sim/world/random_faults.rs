@@ -37,7 +37,7 @@ const DRAWS_MAX: usize = 32;
 ///         run.take(at_ms, action)?;
 ///     }
 /// }
-/// assert!(run.world().disturbed_ms() > 0);
+/// assert!(run.world().last_intervention_ms() > 0);
 /// # Ok::<(), consensus_lab::world::ActionError>(())
 /// ```
 #[derive(Clone, Debug)]
