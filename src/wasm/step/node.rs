@@ -7,7 +7,8 @@ use consensus_lab_api::checksum::Checksum;
 use consensus_lab_api::info::ProtocolInfo;
 use consensus_lab_api::loaded::FAILURE_NOTE_KIND;
 use consensus_lab_api::node::{
-    self, AnswerKind, Connection, Context, Delay, Disk, DiskRecord, Effect, Effects, Event, NodeId, RequestId, Roster,
+    self, AnswerKind, Connection, Context, Delay, Disk, DiskRecord, Effect, Effects, Event, NodeId, ParamSet,
+    RequestId, Roster,
 };
 use consensus_lab_api::view::{Content, Describe, NodeView, Obstacle, lists};
 use consensus_lab_engine::scenario::LINE_BYTES_MAX;
