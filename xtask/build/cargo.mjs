@@ -20,7 +20,12 @@ export function workspace() {
   return (asked ??= must('Reading the workspace', 'cargo', args, { mode: 'quiet' }).then(({ output }) => {
     const { target_directory: target, packages } = JSON.parse(output);
     const { version, features } = packages.find((/** @type {{name: string}} */ one) => one.name === 'consensus-lab');
-    return { version, target, modules: features.protocols.filter((/** @type {string} */ name) => name !== 'lab'), packages };
+    return {
+      version,
+      target,
+      modules: features.protocols.filter((/** @type {string} */ name) => name !== 'lab'),
+      packages,
+    };
   }));
 }
 
