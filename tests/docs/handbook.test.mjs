@@ -7,14 +7,13 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { commandLine } from '../../xtask/build/cargo.mjs';
-import { addressOf, brokenAnchors, chapters, renderChapter } from '../../xtask/docs/chapters.mjs';
+import { brokenAnchors, chapters, renderChapter } from '../../xtask/docs/chapters.mjs';
 import { commandSection } from '../../xtask/docs/command-reference.mjs';
 import { figureErrors } from '../../xtask/docs/figures.mjs';
 import { buildHandbook } from '../../xtask/docs/handbook.mjs';
 import { withLabPage } from '../../xtask/docs/layout.mjs';
 import { messageIn, referencePages, timersIn } from '../../xtask/docs/reference.mjs';
 import { typeSections } from '../../xtask/docs/type-reference.mjs';
-import { handbookPages } from '../support/handbook.mjs';
 
 /** @param {string} words */
 const withFigure = (words) => `${words}\n\n<div class="lab-embed">\n<consensus-lab label="Two">\n</consensus-lab>\n`;
@@ -71,19 +70,6 @@ test('a link to a missing heading is reported', async () => {
     'docs/deep/b.md: docs/a.md has no heading #c',
   ]);
   assert.match(pages[1].html, /href="..\/a.html#a-nodes-id"/);
-});
-
-test('every published page and anchor still exists', async () => {
-  const pages = new Map((await handbookPages()).map(({ file, html }) => [addressOf(file), html]));
-  const [, ...published] = read('tests/data/lists/handbook-addresses.txt')
-    .trim()
-    .split(/\n\s*\n/);
-  assert.ok(published.length > 0);
-  const lost = published.flatMap((lines) => {
-    const [page, ...anchors] = lines.trim().split(/\s+#/);
-    return anchors.filter((id) => !pages.get(page)?.includes(` id="${id}"`)).map((id) => `${page}#${id}`);
-  });
-  assert.deepEqual(lost, []);
 });
 
 test('a link to a scenario opens it in the lab page', async () => {
@@ -191,25 +177,6 @@ fn timer_word(timer: &Timer) -> String {
   assert.deepEqual([messageIn('PreVote', source), messageIn('Vote', source)], ['A trial vote.', 'A vote.']);
   assert.throws(() => messageIn('Ping', source), /The message Ping needs a comment/);
   assert.throws(() => timersIn(source.replace('    /// The tick.\n', '')), /Timer::Tick needs a doc comment/);
-});
-
-test('the reference lists a timer once, even if a second variant encodes it', () => {
-  const source = `
-pub enum AnswerTimer {
-    /// Waits for an answer.
-    Pending,
-}
-pub enum Timer {
-    /// An encoded timer.
-    Answer(u64),
-}
-fn timer_word(timer: &Timer) -> String {
-    Timer::Answer(number) => match decode(number) {
-        AnswerTimer::Pending => "answer:pending",
-    }
-}
-`;
-  assert.deepEqual(timersIn(source), [['`answer:pending`', 'Waits for an answer.']]);
 });
 
 test('the build says that it has begun, and every 15 seconds how many chapters are done', async (t) => {

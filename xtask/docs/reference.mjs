@@ -43,14 +43,12 @@ export function timersIn(source) {
   const naming = source.match(/^( *)(?:pub )?fn timer(?:_word)?\(.*\{\n[\s\S]*?^\1\}/gm)?.join('\n') ?? '';
   // A variant that holds another timer only wraps it.
   const timers = variantsIn(source).filter(({ type, fields }) => type.endsWith('Timer') && !fields.includes('Timer'));
-  const rows = timers.map(({ type, name, doc }) => {
+  return timers.map(({ type, name, doc }) => {
     if (doc === '') throw new Stop(`The timer ${type}::${name} needs a doc comment for the reference.`);
     // Without an arm in `timer_word`, the word is the variant's name.
     const word = new RegExp(`\\b${type}::${name}\\b[^"]*"([^"]+)"`).exec(naming)?.[1] ?? name.toLowerCase();
     return [code(word.replace(/\{.*?\}/g, '…')), doc];
   });
-  // A variant that encodes another timer as a number gets that timer's word.
-  return rows.filter(([word], index) => index === rows.findIndex(([other]) => other === word));
 }
 
 /**
