@@ -67,14 +67,14 @@ describe('a group', { concurrency: true }, () => {
     assert.deepEqual(problems, []);
   });
 
-  it('closes the channels that a device of another format dials, and reports it once', async (context) => {
+  it('closes the channels that a device of another format dials, and reports them', async (context) => {
     const [server, problems] = [fakePeerjs(), []];
     await join(context, over(server), problems);
     const { client, id } = await clientBeside(server);
     for (const metadata of [undefined, { format: 3, boot: 'x' }])
       await new Promise((resolve) => client.connect(id, { metadata }).once('close', resolve));
-    assert.equal(refusals(problems).length, 1);
-    assert.match(refusals(problems)[0], /a refuses a peer: b has another channel format\. All peers need the same/);
+    assert.ok(refusals(problems).length >= 2);
+    assert.match(refusals(problems)[0], /a refuses a peer: b has another version of consensus-lab/);
   });
 
   it('closes a channel that it has dialled, if the other end does not accept its format', async (context) => {
@@ -89,6 +89,6 @@ describe('a group', { concurrency: true }, () => {
       this.close();
     });
     await closed;
-    assert.match(refusals(problems)[0], /b has another channel format/);
+    assert.match(refusals(problems)[0], /b has another version/);
   });
 });

@@ -3,6 +3,8 @@
  * the user.
  */
 
+import { connect } from '../../runtime/indexed-db.js';
+
 /**
  * @typedef {object} Entry
  * @property {1} format
@@ -45,7 +47,7 @@ async function transact(mode, request) {
 }
 
 function reconnect() {
-  connecting = import('../../runtime/indexed-db.js').then(({ connect }) => connect('consensus-lab', 'runs'));
+  connecting = connect('consensus-lab', 'runs');
   return connecting;
 }
 

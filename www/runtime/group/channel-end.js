@@ -47,7 +47,7 @@ export class ChannelEnd {
   #accept() {
     const { format, boot } = Object(this.#channel.metadata);
     if (format !== CHANNEL_FORMAT || typeof boot !== 'string') return this.#refuse();
-    this.#channel.send(`${ACCEPTED}${this.#owner.boot}`);
+    this.#channel.send(ACCEPTED + this.#owner.boot);
     this.#becomeReady(boot);
   }
 

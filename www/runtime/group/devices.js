@@ -95,14 +95,8 @@ export class Device {
       dial: (/** @type {string} */ name) => this.#dial(name, boot),
       hasServer: () => this.server.isUp && !this.#isClosed,
       onRefused: () => this.#giveUpName(),
-      onMismatch: (/** @type {string} */ name) => {
-        const reason = `${name} has another channel format. All peers need the same version of consensus-lab.`;
-        this.#context.onProblem({
-          name: this.name,
-          kind: 'refused',
-          message: `${this.name} refuses a peer: ${reason}`,
-        });
-      },
+      onMismatch: (/** @type {string} */ name) =>
+        this.#report(`${this.name} refuses a peer: ${name} has another version of consensus-lab.`, 'refused'),
     };
     for (const name of PLACES) if (name !== this.name) this.#remotes.set(name, new Remote(name, owner));
     this.#listen(links);
@@ -207,8 +201,8 @@ export class Device {
     );
   }
 
-  /** @param {string} message */
-  #report(message) {
-    this.#context.onProblem({ name: this.name, kind: 'transport', message });
+  /** @param {string} message @param {'transport' | 'refused'} [kind] */
+  #report(message, kind = 'transport') {
+    this.#context.onProblem({ name: this.name, kind, message });
   }
 }

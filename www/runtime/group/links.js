@@ -182,7 +182,8 @@ export class Links {
   handleWelcome({ from, boot, about, sentMs, isRelayed, isRunning, routes = [], heartbeatMs = PULSE_MS }) {
     const { pulse, members, onReplaced } = this.#owner;
     let link = this.#links.get(from);
-    if (about !== this.#owner.boot || sentMs > performance.now() + 1) return;
+    const answersOwnHello = about === this.#owner.boot && sentMs <= performance.now() + 1;
+    if (!answersOwnHello) return;
     if (link?.boot !== boot) {
       // This is a late answer of the name's previous owner.
       if (link && sentMs <= link.sentMs) return;

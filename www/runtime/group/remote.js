@@ -31,7 +31,6 @@ export class Remote {
   #dueMs = 0;
   /** Since it was last heard. */
   #dialCount = 0;
-  #isMismatchReported = false;
   #name;
   #owner;
 
@@ -45,7 +44,7 @@ export class Remote {
    * @param {() => boolean} owner.hasServer
    * @param {(packet: string) => void} owner.onPacket
    * @param {() => void} owner.onRefused - a connected peer has this device's name
-   * @param {(name: string) => void} owner.onMismatch - its channels have another format; called once
+   * @param {(name: string) => void} owner.onMismatch - a channel with it has another format
    */
   constructor(name, owner) {
     this.#name = name;
@@ -98,10 +97,7 @@ export class Remote {
         if (notice === 'taken') onRefused();
         if (notice === 'rival' && this.#opening.size === 0) this.#dial();
       },
-      onMismatch: () => {
-        if (!this.#isMismatchReported) this.#owner.onMismatch(this.#name);
-        this.#isMismatchReported = true;
-      },
+      onMismatch: () => this.#owner.onMismatch(this.#name),
       onClose: () => this.#handleClose(end),
     });
     this.#opening.set(end, pulse.nowMs + CONNECT_MS);

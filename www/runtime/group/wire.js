@@ -126,16 +126,14 @@ export class Wire {
   /** Throws if it is malformed. @param {any} packet */
   #check(packet) {
     checkPacket(packet, this.#header.from, GROUP_FIELDS);
-    // A peer that does not fit is refused, whatever its other fields are.
-    if (packet.type !== 'bundle' && mismatch(this.#header, packet)) return packet;
-    const { type, routes = [], hashes = type === 'want' ? null : [], sentMs, heartbeatMs = 0 } = packet;
+    const { type, routes = [], hashes = type === 'want' ? null : [], sentMs = 0, heartbeatMs = 0 } = packet;
     /** @param {any} path */
     const isPath = (path) =>
       isListOf(path, (name) => typeof name === 'string') && path.length > 0 && new Set(path).size === path.length;
     const isValid =
       isListOf(routes, isPath) &&
       isListOf(hashes, (hash) => typeof hash === 'string') &&
-      (!['hello', 'welcome'].includes(type) || Number.isFinite(sentMs)) &&
+      Number.isFinite(sentMs) &&
       Number.isFinite(heartbeatMs) &&
       (type !== 'bundle' || Array.isArray(packet.bodies)) &&
       (type !== 'relay' || (isPath(packet.path) && this.#members.includes(packet.path[0]))) &&
