@@ -147,7 +147,10 @@ pub fn without_lone_cr(text: String) -> String {
 }
 
 /// Decodes UTF-8, or the encoding that a byte order mark names. The mark is dropped.
-fn decode(bytes: &[u8]) -> Result<String, Diagnostic> {
+///
+/// # Errors
+/// The position of the first invalid byte.
+pub fn decode(bytes: &[u8]) -> Result<String, Diagnostic> {
     let (text, encoding, has_errors) = encoding_rs::UTF_8.decode(bytes);
     if has_errors {
         let valid = text.split(char::REPLACEMENT_CHARACTER).next().unwrap_or_default();

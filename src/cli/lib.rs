@@ -50,6 +50,7 @@ pub use bundler::bundle;
 use consensus_lab_host::CallError;
 use consensus_lab_host::args::DEFAULT_SEED as SEED;
 use context::Context;
+pub use files::decode;
 pub use plugins::Plugins;
 use status::Status;
 

@@ -101,7 +101,7 @@ impl Loader {
         Self { load_wasi: Some(crate::wasi::load), ..self }
     }
 
-    /// Loads a wasm module, or the source of a JavaScript module in UTF-8, or in UTF-16 with a byte order mark.
+    /// Loads a wasm module, or the source of a JavaScript module in UTF-8.
     ///
     /// # Errors
     /// The code is too large or invalid, fails while it starts, or has an invalid description.
@@ -124,8 +124,6 @@ impl Loader {
 
     fn load_with(&self, code: &[u8], map: Option<Arc<SourceMap>>) -> Result<Arc<Plugin>, Failure> {
         let is_wasm = code.starts_with(b"\0asm");
-        let recoded = from_utf16(code)?;
-        let code = recoded.as_ref().map_or(code, String::as_bytes);
         let bytes_max = if is_wasm { MODULE_BYTES_MAX } else { SOURCE_BYTES_MAX };
         if code.len() > bytes_max {
             return Err(Failure::invalid(format!("the plug-in is larger than {} KiB", bytes_max >> 10)));
@@ -215,16 +213,4 @@ fn with_advice(failure: Failure, source: &str) -> Failure {
          npx esbuild FILE --bundle --format=esm --sourcemap=inline --outfile=plugin.js"
     );
     Failure { line, has_imports, ..Failure::new(failure.kind, message) }
-}
-
-/// The text of a file that starts with the byte order mark of UTF-16.
-fn from_utf16(code: &[u8]) -> Result<Option<String>, Failure> {
-    let (unit, rest): (fn([u8; 2]) -> u16, _) = match code {
-        [0xff, 0xfe, rest @ ..] => (u16::from_le_bytes, rest),
-        [0xfe, 0xff, rest @ ..] => (u16::from_be_bytes, rest),
-        _ => return Ok(None),
-    };
-    let (units, odd) = rest.as_chunks();
-    let text = char::decode_utf16(units.iter().copied().map(unit)).collect::<Result<String, _>>().ok();
-    text.filter(|text| odd.is_empty() && !text.contains('\0')).map(Some).ok_or_else(|| Failure::invalid(NOT_CODE))
 }

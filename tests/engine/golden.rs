@@ -19,7 +19,7 @@
 //!
 //! A scenario that names fixing rules has a second line, `NAME+`, with those rules on.
 //!
-//! `tests/data/golden/storms` has one run per protocol with every kind of fault.
+//! `tests/data/golden/all-faults` has one run per protocol with every kind of fault.
 //!
 //! `tests/data/golden/sentences` lists each distinct caption once, with node names replaced by N and numbers other than 1 by
 //! 2.
@@ -266,7 +266,7 @@ fn said(recordings: &[Recorded]) -> BTreeSet<&str> {
 /// Runs with every kind of fault, which no scenario has.
 fn fault_runs() -> impl Iterator<Item = (String, String)> {
     crate::built_in::keys().iter().map(|key| {
-        let name = format!("storms/{key}.txt");
+        let name = format!("all-faults/{key}.txt");
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/golden").join(&name);
         (name, fs::read_to_string(file).expect("each protocol has a random-fault run"))
     })

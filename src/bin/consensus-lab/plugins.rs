@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::{env, fs};
 
 use consensus_lab::Registry;
-use consensus_lab_cli::{Plugins, bundle};
+use consensus_lab_cli::{Plugins, bundle, decode};
 #[cfg(not(any(target_os = "wasi", all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))))]
 use consensus_lab_plugin::Interpreter as Engine;
 use consensus_lab_plugin::limits::MODULE_BYTES_MAX;
@@ -84,6 +84,8 @@ impl Files {
     /// Fails if the file cannot be read, or needs bundling and that fails.
     fn load_file(&self, path: &Path) -> Result<Loaded, String> {
         let code = read_code(path).map_err(|error| format!("{} cannot be read: {error}.", path.display()))?;
+        // The loader takes UTF-8. A wasm module is no text, and the loader says what is wrong with any other file.
+        let code = decode(&code).map_or(code, String::into_bytes);
         let plain = self.load(path, &code);
         // TypeScript that loads may still be misread: to JavaScript, `f<T>(x)` is two comparisons.
         let is_typed = path.extension().is_some_and(|it| ["ts", "mts", "cts"].iter().any(|typed| it == *typed));

@@ -224,7 +224,7 @@ mod tests {
         let mut bench = Bench::new(3, 3, &[]);
         bench.state.leader = Some(crate::node::NodeId(1));
         assert_eq!(bench.ask("write x=1"), None);
-        let answered = |effects: &[crate::node::Effect<Raft>]| matches!(answer(effects), Some(Answer::Failed(_)));
+        let answered = |effects: &[crate::node::Effect<Raft>]| matches!(answer(effects), Some(Answer::Unknown(_)));
         assert!(answered(&bench.event(Event::Timer(Timer::Forwarded(1)))));
         assert!(bench.state.forwarded.is_empty());
         assert!(!answered(&bench.event(Event::Timer(Timer::Forwarded(1)))), "the client is answered only once");
@@ -233,7 +233,7 @@ mod tests {
         for _ in 0..PENDING_MAX {
             assert_eq!(bench.ask("read x"), None);
         }
-        assert!(matches!(bench.ask("read x"), Some(Answer::Failed(_))), "the oldest request is evicted");
+        assert!(matches!(bench.ask("read x"), Some(Answer::Unknown(_))), "the oldest request is evicted");
         assert_eq!(bench.state.forwarded.len(), PENDING_MAX);
     }
 
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pending_write_is_refused_when_its_entry_is_overwritten() {
+    fn a_pending_write_is_answered_when_its_entry_is_overwritten() {
         let mut bench = Bench::leader(3, 3, &["no_op"]);
         assert_eq!(bench.ask("write x=1"), None);
         let mut out = Effects::new();
@@ -288,7 +288,7 @@ mod tests {
         become_leader(&bench.ctx, &mut bench.state, &mut out);
         let request = Request::Write { command: Command::write(Some("y"), "2"), session: None };
         let effects = bench.event(Event::Request(request));
-        assert!(matches!(answer(&effects), Some(Answer::Failed(_))));
+        assert!(matches!(answer(&effects), Some(Answer::Unknown(_))));
     }
 
     #[test]

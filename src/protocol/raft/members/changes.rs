@@ -354,7 +354,7 @@ mod tests {
         bench.acknowledge(1, 2);
         assert_eq!(bench.ask("remove n1"), refused(ChangeError::IsChanging));
         assert!(
-            matches!(bench.ask("remove n3"), Some(Answer::Failed(_))),
+            matches!(bench.ask("remove n3"), Some(Answer::Unknown(_))),
             "the client of the superseded change is answered"
         );
         assert_eq!(describe(&bench), "0 1 2");

@@ -217,6 +217,17 @@ mod tests {
         log
     }
 
+    /// Stores hold these digests, and nodes compare them.
+    #[test]
+    fn digests_keep_their_values() {
+        let mut log = Log::default();
+        log.append(Entry::new(1, Command::Noop, None));
+        assert_eq!(log.last_digest(), 17_965_135_843_294_189_135);
+        let command = Command::CompareAndSet { key: "x".into(), expected: "nothing".into(), value: "2".into() };
+        log.append(Entry::new(1, command, Some(crate::ClientSession { client: "alice".into(), serial: 1 })));
+        assert_eq!(log.last_digest(), 14_373_198_527_267_513_906);
+    }
+
     #[test]
     fn a_log_begins_at_one_and_knows_the_terms_of_its_ends() {
         let log = log_of(&[1, 1, 4]);

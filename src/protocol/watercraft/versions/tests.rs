@@ -1,9 +1,10 @@
 //! Tests of copies and of the observer, without a network. `tests/engine/register.rs` has whole runs.
 
+use super::client::Boot;
 use super::history::{Change, ChangeId, WRITERS_MAX, ids_of};
 use super::undone::{Changes, RECORDS_MAX};
 use crate::message::{Register, Request, Update, WholeCopy};
-use crate::node::{Answer, NodeId, fingerprint_of};
+use crate::node::{Answer, Connection, NodeId, fingerprint_of};
 use crate::presentation::explain::describe_entries;
 use crate::users::held::Held;
 use crate::versions::texts as stored;
@@ -177,4 +178,19 @@ fn the_observer_knows_when_its_records_are_incomplete() {
         changes.ask(NodeId(0), &Request::Delete { key: number.to_string() }, None);
     }
     assert!(changes.is_incomplete);
+}
+
+/// A writer's id hashes its request and its `Boot`. Stores hold these ids, and they break ties.
+#[test]
+fn the_hashes_in_the_ids_of_writers_keep_their_values() {
+    let (key, value, node) = (String::from("k"), String::from("v"), NodeId(1));
+    let requests = [
+        Request::Set { key: key.clone(), value: value.clone() },
+        Request::Delete { key: key.clone() },
+        Request::Change { id: 1, key: key.clone(), value: Some(value.clone()) },
+        Request::Append { key: key.clone(), word: value },
+        Request::Update { id: 1, key, value: None },
+    ];
+    let boots = [Boot::First, Boot::Restarted, Boot::Numbered(node, Connection { dialler: node, attempt: 2 })];
+    assert_eq!(fingerprint_of(&(requests, boots)), 0);
 }

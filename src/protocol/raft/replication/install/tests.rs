@@ -105,7 +105,7 @@ fn a_client_is_answered_when_a_snapshot_covers_its_entry() {
     let mut bench = Bench::leader(4, 3, &[]);
     assert_eq!(bench.ask("write x=1"), None);
     let effects = bench.receive(1, Message::InstallSnapshot(Box::new(piece(0, 4, true))));
-    assert!(matches!(answer_of(&effects), Some(Answer::Failed(_))));
+    assert!(matches!(answer_of(&effects), Some(Answer::Unknown(_))));
     assert!(bench.state.pending.is_empty());
     assert!(notes(&effects).contains(&Note::InstallsSnapshot { leader: NodeId(1), last: 9 }));
 }
