@@ -17,9 +17,6 @@ use crate::values::{Message, State};
 /// Encloses an id, which is the last word of its request. The runtime refuses a request with this character.
 const MARK: char = '\u{fdd0}';
 
-/// Stands for the id of a peer with an earlier version, which is no number. The runtime's own ids are below it.
-const FOREIGN_ID: RequestId = RequestId(1 << 53);
-
 /// A node's state with marked requests.
 #[derive(Clone, Debug, Default)]
 pub enum MarkedState {
@@ -105,7 +102,7 @@ fn marked(event: &Event<Plugged>, id: RequestId) -> Option<Event<Plugged>> {
 
 fn id_in(request: &str) -> RequestId {
     let Some(id) = request.split(MARK).nth(1) else { return RequestId::UNKNOWN };
-    id.parse().map_or(FOREIGN_ID, RequestId)
+    id.parse().map_or(RequestId::UNKNOWN, RequestId)
 }
 
 pub fn without_marks(text: &str) -> String {

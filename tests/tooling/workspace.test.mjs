@@ -1,6 +1,7 @@
 // Cargo rebuilds a crate only when something that it depends on changes, so these rules keep the edit loop short.
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
@@ -32,7 +33,15 @@ test('a protocol depends on the API and the history checker only', () => {
   }
 });
 
-test('the engine’s folders import in one direction, apart from re-exports of released paths', () => {
+test('a program that only steps Raft compiles neither the engine nor the checker', () => {
+  const args =
+    'tree --locked --package consensus-lab --no-default-features --features raft --edges normal --prefix none';
+  const tree = execFileSync('cargo', args.split(' '), { encoding: 'utf8' });
+  const ours = new Set(tree.match(/^consensus-lab-\w+/gm));
+  assert.deepEqual([...ours].sort(), ['consensus-lab-api', 'consensus-lab-history', 'consensus-lab-raft']);
+});
+
+test('the engine’s folders import in one direction, apart from re-exports', () => {
   const order = ['scenario', 'timed', 'lab', 'figure', 'explanation', 'checker', 'swarm'];
   for (const [index, name] of order.entries()) {
     const folder = path.join(path.dirname(packages.get('consensus-lab-engine').manifest_path), name);

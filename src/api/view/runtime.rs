@@ -42,8 +42,6 @@ pub struct RuntimeTraits {
     pub text_limit: Option<TextLimit>,
     /// Set if a node does not know the members from its start.
     pub peers: Option<PeerDiscovery>,
-    /// Set once the protocol's messages have changed. Only nodes with the same format work together.
-    pub packet_format: Option<u32>,
     /// The prefix of the timers at which a node gives up on a request that it has sent to its leader.
     pub forward_timer: Option<&'static str>,
     /// Whether the protocol stays safe if a node loses its store.

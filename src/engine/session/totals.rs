@@ -52,9 +52,7 @@ pub struct Totals {
     #[serde(flatten)]
     pub tally: Tally,
     /// A sentence for each protocol of which no run is decided, and for each gap.
-    #[serde(default)]
     pub untested: Vec<String>,
-    #[serde(default)]
     remedies: Vec<String>,
 }
 

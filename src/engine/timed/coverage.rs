@@ -34,7 +34,6 @@ pub struct Evidence {
     /// The frames that were played and judged, or the states of a search.
     frames: u64,
     /// The requests that show progress and have succeeded.
-    #[serde(default)]
     successes: u64,
 }
 

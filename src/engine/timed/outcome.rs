@@ -148,10 +148,8 @@ impl Reason {
 pub struct Tally {
     passed: u64,
     failed: u64,
-    #[serde(default)]
     undecided: u64,
     /// The undecided ones by their reason.
-    #[serde(default)]
     #[cfg_attr(feature = "typescript", ts(type = "Array<[string, number]>"))]
     reasons: Vec<(Reason, u64)>,
 }

@@ -11,7 +11,7 @@ import { Pieces } from './pieces.js';
 
 /** A shorter copy is sent as it is. */
 const CUT_CHARS = 4000;
-/** The first entry of a whole copy; see `watercraft/released.rs`. */
+/** The first entry of a whole copy; see `watercraft/versions/texts.rs`. */
 const COPY_HEAD = '[["","copy ';
 /** The number of pieces that are asked for at a time. */
 const WINDOW = { min: 2, max: 64 };

@@ -1,4 +1,4 @@
-/** Reads the records of a group's store, whose texts `watercraft/released.rs` defines. */
+/** Reads the records of a group's store, whose texts `watercraft/versions/texts.rs` defines. */
 
 /** @typedef {{id: string, json: string}} Version */
 

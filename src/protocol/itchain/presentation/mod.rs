@@ -158,7 +158,7 @@ struct Runtime;
 impl RealTime<ItChain> for Runtime {
     fn runtime_traits(&self, _: &Params) -> RuntimeTraits {
         let peers = Some(PeerDiscovery { column: "peers", verb: "join" });
-        RuntimeTraits { peers, packet_format: Some(2), ..RuntimeTraits::default() }
+        RuntimeTraits { peers, ..RuntimeTraits::default() }
     }
 
     /// It answers every request in the step that receives it.

@@ -185,7 +185,6 @@ impl RealTime<WaterCraft> for Runtime {
         RuntimeTraits {
             text_verbs: vec!["send", "set"],
             peers: Some(PeerDiscovery { column: "knows", verb: "dial" }),
-            packet_format: Some(2),
             may_lose_store: true,
             numbers_requests: true,
             ..RuntimeTraits::default()
