@@ -2,13 +2,15 @@
 
 use super::old_answers::with_whole_text;
 use super::{head_of, protocol_of};
+use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::registry::Registry;
 use crate::scenario::act::read_line;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::grammar::read_with;
 use crate::scenario::lexer::{Line, Word};
-use crate::scenario::run::without_impossible_actions;
+use crate::scenario::run::{play_up_to, without_impossible_actions};
+use crate::scenario::{At, Scenario, TIME_MS_MAX};
 use crate::world::World;
 
 /// Renamed columns: the protocol, the old id and the current id.
@@ -65,7 +67,8 @@ pub(super) fn with_next_peer_named(registry: &Registry, script: &str, seed: Opti
         return None;
     }
     let scenario = read_with(registry, script, None).ok()?;
-    let (_, impossible) = without_impossible_actions(&scenario, scenario.seed.or(seed)?).ok()?;
+    let seed = scenario.seed.or(seed)?;
+    let (_, impossible) = without_impossible_actions(&with_all_actions(scenario, seed)?, seed).ok()?;
     let mut lines: Vec<String> = script.split('\n').map(str::to_owned).collect();
     let (index, translated) = impossible.iter().find_map(|error| {
         let index = (error.line? as usize).checked_sub(1)?;
@@ -81,6 +84,19 @@ pub(super) fn with_next_peer_named(registry: &Registry, script: &str, seed: Opti
     }
     lines[index] = translated;
     Some(lines.join("\n"))
+}
+
+/// The scenario with a run that reaches its last action. A reader may have played on beyond the script's end, and acted.
+fn with_all_actions(scenario: Scenario, seed: u64) -> Option<Scenario> {
+    let mut end_ms = scenario.end_ms().max(scenario.last_planned_ms());
+    let mut extended = scenario;
+    if let Some(At::Frame(frame)) = extended.framed.last().map(|planned| planned.at) {
+        extended.run_ms = Some(TIME_MS_MAX);
+        let (timeline, _) = play_up_to::<Erased>(&extended, seed, frame).ok()?;
+        end_ms = end_ms.max(timeline.world().now_ms());
+    }
+    extended.run_ms = Some(end_ms);
+    Some(extended)
 }
 
 /// The words of a line from `force`, `hold` or `release` on.

@@ -169,6 +169,15 @@ fn a_per_peer_timer_gets_the_peer_that_the_run_shows() {
 }
 
 #[test]
+fn a_per_peer_timer_is_translated_beyond_the_end_of_the_script() {
+    let start = "protocol itchain\nnodes a b c d e\nat 1s crash b\nrun 2s\n";
+    let script = |timer: &str| format!("{start}at frame 151 force {timer} at a\n");
+    let restored =
+        restore_script_with(&crate::testing::registry(), &script("redial"), Some(&recorded(start, &[])), Some(7));
+    assert_eq!(restored.map(|restored| restored.script), Ok(script("redial:b")));
+}
+
+#[test]
 fn an_action_of_a_saved_run_is_translated_at_its_frame() {
     let mut lab = crate::testing::open(REDIALLING, Some("42"), false).expect("the script is valid");
     lab.run(crate::lab::Limits { until_ms: 4_500, events_max: 1_000 }).expect("it runs");
