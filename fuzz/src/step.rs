@@ -8,7 +8,7 @@ use consensus_lab::protocol::itchain::ItChain;
 use consensus_lab::protocol::pocket::{Pocket, Socketed};
 use consensus_lab::protocol::raft::Raft;
 use consensus_lab::protocol::watercraft::WaterCraft;
-use consensus_lab::view::{Describe, NodeView, SheetRows};
+use consensus_lab::view::{Describe, Fields, NodeView, SheetRows};
 use consensus_lab_api::node::rules_of_bits;
 use consensus_lab_api::view::lists;
 use serde::Deserialize;
@@ -91,9 +91,9 @@ impl Play<'_> {
                         match effect {
                             Effect::Save(write) => disk.apply(write),
                             Effect::Note(note) => {
-                                _ = P::DESCRIPTION.notes.narrate(&note, None, &ctx.roster).sentence(ctx.me, &ctx.roster)
+                                _ = P::NOTES.narrate(&note, None, &ctx.roster).sentence(ctx.me, &ctx.roster)
                             }
-                            Effect::Send { message, .. } => _ = P::DESCRIPTION.messages.describe(&message, &ctx.roster),
+                            Effect::Send { message, .. } => _ = P::MESSAGES.describe(&message, &ctx.roster),
                             _ => {}
                         }
                     }
@@ -110,13 +110,9 @@ impl Play<'_> {
 /// Formats an event in every way that the page does.
 fn describe<P: Describe>(event: &Event<P>, roster: &Roster) {
     match event {
-        Event::Message { message, .. } => {
-            _ = (P::DESCRIPTION.messages.kind(message), P::DESCRIPTION.messages.describe(message, roster))
-        }
-        Event::Timer(timer) => {
-            _ = (P::DESCRIPTION.timers.timer_word(timer, roster), P::DESCRIPTION.timers.timer_title(timer, roster))
-        }
-        Event::Request(request) => _ = P::DESCRIPTION.requests.write_request(request, roster),
+        Event::Message { message, .. } => _ = (P::MESSAGES.kind(message), P::MESSAGES.describe(message, roster)),
+        Event::Timer(timer) => _ = (P::TIMERS.timer_word(timer, roster), P::TIMERS.timer_title(timer, roster)),
+        Event::Request(request) => _ = P::REQUESTS.write_request(request, roster),
         Event::Connected { .. } | Event::Disconnected { .. } => {}
     }
 }
@@ -125,9 +121,9 @@ fn describe<P: Describe>(event: &Event<P>, roster: &Roster) {
 fn show<P: Describe>(ctx: &Context<P>, state: &P::State, disk: &P::Durable) {
     let (roster, rules, params) = (&*ctx.roster, &ctx.rules, &ctx.params);
     let showing = NodeView { me: ctx.me, state, disk, roster, rules, params };
-    lists::columns::<P>().iter().for_each(|column| _ = (column.cell)(&showing));
-    for relation in lists::relations::<P>() {
+    P::columns().iter().for_each(|column| _ = (column.cell)(&showing));
+    for relation in P::relations() {
         roster.ids().for_each(|other| _ = (relation.pair)(&showing, other));
     }
-    lists::sheets::<P>().iter().for_each(|sheet| (sheet.rows)(&showing, &mut SheetRows::new(ROWS_MAX)));
+    P::sheets().iter().for_each(|sheet| (sheet.rows)(&showing, &mut SheetRows::new(ROWS_MAX)));
 }

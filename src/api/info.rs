@@ -8,8 +8,8 @@ use crate::node::{
 };
 use crate::system_model::SystemModel;
 use crate::view::{
-    Appearance, Column, ColumnInfo, Describe, Domain, FactForm, ItemInfo, Proof, RequestForm, RoleInfo, SearchStart,
-    Sheet, SheetColumn, SheetInfo, Tolerance, Workload, lists,
+    Appearance, Column, ColumnInfo, Describe, Domain, FactForm, Fields, ItemInfo, Proof, RequestForm, RoleInfo,
+    SearchStart, Sheet, SheetColumn, SheetInfo, Tolerance, Workload,
 };
 
 /// When a property must hold: a [`Requirement`] without its timeout.
@@ -107,14 +107,22 @@ impl ProtocolInfo {
     /// The description of `P`.
     pub fn of<P: Describe>() -> Self {
         Self {
-            relations: lists::relations::<P>()
+            search_starts: P::search_starts(),
+            facts: P::FACTS,
+            workload: P::WORKLOAD,
+            ..Self::without_searches::<P>()
+        }
+    }
+
+    /// Leaves out what only a search reads.
+    pub(crate) fn without_searches<P: Describe>() -> Self {
+        Self {
+            relations: P::relations()
                 .iter()
                 .map(|one| ItemInfo { id: one.id, title: one.title, help: one.help })
                 .collect(),
-            appearance: (P::DESCRIPTION.appearance)(),
-            sheets: lists::sheets::<P>().iter().map(sheet_info).collect(),
-            search_starts: lists::search_starts::<P>(),
-            facts: P::DESCRIPTION.facts,
+            appearance: P::APPEARANCE(),
+            sheets: P::sheets().iter().map(sheet_info).collect(),
             ..Self::vocabulary::<P>()
         }
     }
@@ -123,28 +131,28 @@ impl ProtocolInfo {
     pub(crate) fn vocabulary<P: Describe>() -> Self {
         let params = P::Params::default();
         Self {
-            key: P::DESCRIPTION.key,
-            title: P::DESCRIPTION.title,
-            summary: P::DESCRIPTION.summary,
-            welcome: P::DESCRIPTION.welcome,
-            proof: P::DESCRIPTION.proof,
-            tolerance: P::DESCRIPTION.tolerance,
-            convergence_timeout_ms: (P::DESCRIPTION.convergence_timeout_ms)(&params),
-            columns: lists::columns::<P>().iter().map(column_info).collect(),
+            key: P::KEY,
+            title: P::TITLE,
+            summary: P::SUMMARY,
+            welcome: P::WELCOME,
+            proof: P::PROOF,
+            tolerance: P::TOLERANCE,
+            convergence_timeout_ms: P::CONVERGENCE_TIMEOUT_MS(&params),
+            columns: P::columns().iter().map(column_info).collect(),
             appearance: Appearance::new(&[]),
-            column_domain: P::DESCRIPTION.column_domain,
+            column_domain: P::COLUMN_DOMAIN,
             relations: Vec::new(),
             sheets: Vec::new(),
             properties: P::properties().iter().map(PropertyInfo::from).collect(),
             sometimes: P::sometimes().iter().map(|it| (it.property, it.title)).collect(),
             is_symmetric: P::IS_SYMMETRIC,
-            requests: P::DESCRIPTION.requests.requests(),
-            roles: P::DESCRIPTION.roles,
+            requests: P::REQUESTS.requests(),
+            roles: P::ROLES,
             search_starts: &[],
             facts: &[],
-            workload: P::DESCRIPTION.workload,
-            kinds: P::DESCRIPTION.messages.kinds(),
-            note_kinds: P::DESCRIPTION.notes.note_kinds(),
+            workload: Workload::DEFAULT,
+            kinds: P::MESSAGES.kinds(),
+            note_kinds: P::NOTES.note_kinds(),
             rules: P::Rules::infos(),
             own_len: P::Rules::own_len(),
             presets: P::Rules::presets(),
@@ -152,10 +160,7 @@ impl ProtocolInfo {
             params: params.infos(),
             try_param: |id, value| P::Params::default().set(id, value),
             try_request: |words, roster| {
-                P::DESCRIPTION
-                    .requests
-                    .read_request(words, roster)
-                    .map(|request| P::DESCRIPTION.requests.write_request(&request, roster))
+                P::REQUESTS.read_request(words, roster).map(|request| P::REQUESTS.write_request(&request, roster))
             },
             loaded: None,
         }
@@ -197,7 +202,7 @@ impl ProtocolInfo {
 
 fn column_info<P: Describe>(column: &Column<P>) -> ColumnInfo {
     let Column { id, title, help, is_durable, .. } = *column;
-    ColumnInfo { id, title, help, is_durable, is_detail: lists::detail_columns::<P>().contains(&id) }
+    ColumnInfo { id, title, help, is_durable, is_detail: P::detail_columns().contains(&id) }
 }
 
 fn sheet_info<P: Protocol>(sheet: &Sheet<P>) -> SheetInfo {

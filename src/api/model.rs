@@ -17,8 +17,8 @@ use crate::node::{
 use crate::registry::Registry;
 use crate::system_model::{Part, SystemModel};
 use crate::view::{
-    Assessment, Content, Describe, Diagram, Drawing, Evidence, InFlight, MessageStyle, Narration, NodeView, Pair,
-    Receipt, RequestInfo, RoundTrips, RunView, SheetRows, Warning, lists,
+    Assessment, Content, Describe, Diagram, Drawing, Evidence, Fields, InFlight, MessageStyle, Narration, NodeView,
+    Pair, Receipt, RequestInfo, RoundTrips, RunView, SheetRows, Warning,
 };
 
 pub(crate) mod sealed {
@@ -257,22 +257,22 @@ impl<P: Protocol> Model for P {
 macro_rules! value_functions {
     ($define:ident) => {
         $define! {
-            notes: fn note_kind(note: &Note) -> &'static str;
-            messages: fn kind(message: &Message) -> &'static str;
-            messages: fn label(message: &Message) -> String;
-            messages: fn message_style(message: &Message) -> MessageStyle;
-            timers: fn is_timeout(timer: &Timer) -> bool;
-            messages: fn describe(message: &Message, roster: &Roster) -> String;
-            timers: fn timer_word(timer: &Timer, roster: &Roster) -> String;
-            timers: fn timer_title(timer: &Timer, roster: &Roster) -> String;
-            key_value_model: fn takes_effect_once(request: &Request) -> bool;
-            key_value_model: fn is_read(request: &Request) -> bool;
-            key_value_model: fn is_failed_comparison(request: &Request, why: &str) -> bool;
-            key_value_model: fn key_of(request: &Request) -> Option<Arc<str>>;
-            key_value_model: fn held_after(request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>>;
-            messages: fn fields_json(message: &Message) -> String;
-            requests: fn request_in_words(request: &Request, roster: &Roster) -> Option<String>;
-            requests: fn write_request(request: &Request, roster: &Roster) -> String;
+            NOTES: fn note_kind(note: &Note) -> &'static str;
+            MESSAGES: fn kind(message: &Message) -> &'static str;
+            MESSAGES: fn label(message: &Message) -> String;
+            MESSAGES: fn message_style(message: &Message) -> MessageStyle;
+            TIMERS: fn is_timeout(timer: &Timer) -> bool;
+            MESSAGES: fn describe(message: &Message, roster: &Roster) -> String;
+            TIMERS: fn timer_word(timer: &Timer, roster: &Roster) -> String;
+            TIMERS: fn timer_title(timer: &Timer, roster: &Roster) -> String;
+            KEY_VALUE_MODEL: fn takes_effect_once(request: &Request) -> bool;
+            KEY_VALUE_MODEL: fn is_read(request: &Request) -> bool;
+            KEY_VALUE_MODEL: fn is_failed_comparison(request: &Request, why: &str) -> bool;
+            KEY_VALUE_MODEL: fn key_of(request: &Request) -> Option<Arc<str>>;
+            KEY_VALUE_MODEL: fn held_after(request: &Request, held: Option<&str>, answer: Option<&str>) -> Option<Option<Arc<str>>>;
+            MESSAGES: fn fields_json(message: &Message) -> String;
+            REQUESTS: fn request_in_words(request: &Request, roster: &Roster) -> Option<String>;
+            REQUESTS: fn write_request(request: &Request, roster: &Roster) -> String;
         }
     };
 }
@@ -280,7 +280,7 @@ pub(crate) use value_functions;
 
 macro_rules! declare {
     ($($field:ident: fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
-        #[doc = concat!("See [`Description::", stringify!($field), "`](crate::view::Description::", stringify!($field), ").")]
+        #[doc = concat!("The method of this name in [`Fields::", stringify!($field), "`].")]
         fn $name($value: &Self::$kind $(, $arg: $type)*) -> $out;
     )*};
 }
@@ -288,7 +288,7 @@ macro_rules! declare {
 macro_rules! forward {
     ($($field:ident: fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
         fn $name($value: &P::$kind $(, $arg: $type)*) -> $out {
-            P::DESCRIPTION.$field.$name($value $(, $arg)*)
+            P::$field.$name($value $(, $arg)*)
         }
     )*};
 }
@@ -345,43 +345,43 @@ impl<P: Describe> Presentation for P {
         Arc::new(ProtocolInfo::of::<P>())
     }
     fn cell(node: &NodeView<'_, P>, column: usize) -> Content {
-        (lists::columns::<P>()[column].cell)(node)
+        (P::columns()[column].cell)(node)
     }
     fn drawing(node: &NodeView<'_, P>, column: &str) -> Option<Drawing> {
-        (P::DESCRIPTION.drawing)(node, column)
+        P::DRAWING(node, column)
     }
     fn diagrams(_: &P::Rules, run: &RunView<'_, P>) -> Vec<Diagram> {
-        (P::DESCRIPTION.diagrams)(run)
+        P::DIAGRAMS(run)
     }
     fn pair(node: &NodeView<'_, P>, relation: usize, other: NodeId) -> Pair {
-        (lists::relations::<P>()[relation].pair)(node, other)
+        (P::relations()[relation].pair)(node, other)
     }
     fn rows(node: &NodeView<'_, P>, sheet: usize, rows: &mut SheetRows) {
-        (lists::sheets::<P>()[sheet].rows)(node, rows);
+        (P::sheets()[sheet].rows)(node, rows);
     }
     fn health(cluster: ClusterView<'_, P>, in_flight: InFlight<'_>) -> Option<Assessment> {
-        (P::DESCRIPTION.health)(&cluster, in_flight)
+        P::HEALTH(&cluster, in_flight)
     }
     fn warnings(rules: &P::Rules, params: &P::Params, trips: &RoundTrips) -> Vec<Warning> {
-        (P::DESCRIPTION.warnings)(rules, params, trips)
+        P::WARNINGS(rules, params, trips)
     }
     fn read_request(_: &P::Rules, words: &[&str], roster: &Roster) -> Result<P::Request, String> {
-        P::DESCRIPTION.requests.read_request(words, roster)
+        P::REQUESTS.read_request(words, roster)
     }
     fn narrate(note: &P::Note, state: Option<&P::State>, roster: &Roster) -> Narration {
-        P::DESCRIPTION.notes.narrate(note, state, roster)
+        P::NOTES.narrate(note, state, roster)
     }
     fn outranks(later: &P::Note, first: &P::Note) -> bool {
-        P::DESCRIPTION.notes.outranks(later, first)
+        P::NOTES.outranks(later, first)
     }
     fn client_of(request: &P::Request) -> Option<&str> {
-        P::DESCRIPTION.key_value_model.client_of(request)
+        P::KEY_VALUE_MODEL.client_of(request)
     }
     fn request_info(request: &P::Request, node: Option<&NodeView<'_, P>>) -> Option<RequestInfo> {
-        P::DESCRIPTION.requests.request_info(request, node)
+        P::REQUESTS.request_info(request, node)
     }
     fn evidence(receipt: &Receipt, node: &NodeView<'_, P>, notes: &[&P::Note]) -> Evidence {
-        P::DESCRIPTION.requests.evidence(receipt, node, notes)
+        P::REQUESTS.evidence(receipt, node, notes)
     }
     value_functions!(forward);
 }

@@ -8,7 +8,7 @@ use crate::info::ProtocolInfo;
 use crate::loaded::Deferred;
 use crate::module::{Module, ProtocolSummary, Transport};
 use crate::remote::{self, Host, RemoteCall, RemoteError};
-use crate::view::Describe;
+use crate::view::{Describe, Fields};
 
 /// Encodes a call to a node that runs in a worker.
 pub type WriteCall = fn(&RemoteCall<Erased>) -> Vec<u8>;
@@ -30,18 +30,17 @@ pub struct Registration {
 impl Registration {
     /// The protocol `P` under its own key, directly on the simulated network.
     pub fn of<P: Describe>() -> Self {
-        Self::new::<P>(
-            const { &Module { key: P::DESCRIPTION.key, protocol: P::DESCRIPTION.key, transport: Transport::Direct } },
-        )
+        Self::new::<P>(const { &Module { key: P::KEY, protocol: P::KEY, transport: Transport::Direct } })
     }
 
     /// The protocol `P` as this module, for example over another transport.
     pub fn new<P: Describe>(module: &'static Module) -> Self {
-        Self {
-            write_call: Some(erased::write_call::<P>),
-            open_host: Some(remote::host::<P>),
-            ..Self::local::<P>(module)
-        }
+        Self::with_info::<P>(module, ProtocolInfo::of::<P>())
+    }
+
+    /// A protocol that runs scripts, but is never searched. Its start states and its workload are not linked.
+    pub fn without_searches<P: Describe>(module: &'static Module) -> Self {
+        Self::with_info::<P>(module, ProtocolInfo::without_searches::<P>())
     }
 
     /// A protocol whose nodes cannot run in workers. No serialization code is linked.
@@ -60,9 +59,16 @@ impl Registration {
         Self { module, info: None, protocol: None, write_call: None, open_host: None, deferred: None }
     }
 
-    /// A protocol that was [loaded at run time](crate::loaded), with `P` as the type of its values.
-    pub fn loaded<P: Describe>(module: &'static Module, info: ProtocolInfo) -> Self {
-        Self { info: Some(Arc::new(info)), ..Self::new::<P>(module) }
+    /// A protocol with this description, such as one that was [loaded at run time](crate::loaded). `P` is the type of its
+    /// values.
+    pub fn with_info<P: Describe>(module: &'static Module, info: ProtocolInfo) -> Self {
+        Self {
+            info: Some(Arc::new(info)),
+            protocol: Some(erased::erase::<P>()),
+            write_call: Some(erased::write_call::<P>),
+            open_host: Some(remote::host::<P>),
+            ..Self::absent(module)
+        }
     }
 
     /// A module that is loaded when something first names it. [`Registry::summaries`] leaves it out.

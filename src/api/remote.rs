@@ -42,8 +42,8 @@ pub struct Reply(u64);
 pub enum RemoteError {
     #[error("There is no protocol “{0}”.")]
     NoSuchProtocol(String),
-    #[error("The call cannot be read: {0}. Page and worker may come from different versions; reload the page.")]
-    Unreadable(String),
+    #[error("The call cannot be read. Page and worker may come from different versions; reload the page.")]
+    Unreadable,
     #[error("The node got a call before it was started.")]
     NotStarted,
     #[error("The call is too long.")]
@@ -73,7 +73,7 @@ pub fn batch_of(calls: &[Vec<u8>]) -> Vec<u8> {
 }
 
 fn write<T: Serialize>(value: &T) -> Vec<u8> {
-    postcard::to_stdvec(value).expect("serializing to memory cannot fail")
+    crate::node::wire::encode(value).expect("serializing to memory cannot fail")
 }
 
 /// Deserializes the replies to a batch.
@@ -81,7 +81,7 @@ fn write<T: Serialize>(value: &T) -> Vec<u8> {
 /// # Errors
 /// The bytes are malformed.
 pub fn read_replies(bytes: &[u8]) -> Result<Vec<Reply>, RemoteError> {
-    postcard::from_bytes(bytes).map_err(|error| RemoteError::Unreadable(error.to_string()))
+    postcard::from_bytes(bytes).map_err(|_| RemoteError::Unreadable)
 }
 
 /// Runs one node outside the simulator: in a worker, or in the page as a fallback.
@@ -109,8 +109,7 @@ impl<P: Protocol> Host for NodeHost<P> {
         if batch.len() > BATCH_BYTES_MAX {
             return Err(RemoteError::TooLong);
         }
-        let calls: Vec<RemoteCall<P>> =
-            postcard::from_bytes(batch).map_err(|error| RemoteError::Unreadable(error.to_string()))?;
+        let calls: Vec<RemoteCall<P>> = postcard::from_bytes(batch).map_err(|_| RemoteError::Unreadable)?;
         let mut replies: Vec<Reply> = Vec::new();
         for call in calls {
             let outcome = match call {

@@ -132,7 +132,7 @@ impl ComputedLists<Plugged> for Slots {
     }
 
     fn search_starts(&self) -> &'static [SearchStart] {
-        Plugged::DESCRIPTION.search_starts
+        const { Plugged::DESCRIPTION.search_starts }
     }
 }
 

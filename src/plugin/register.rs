@@ -393,12 +393,12 @@ impl Plugin {
         info.params.splice(..0, Params::new(code.clone()).infos());
         info.loaded = Some(Arc::new(Registered { code, transport }));
         if transport == Transport::Direct {
-            return Some(Registration::loaded::<Plugged>(module, info));
+            return Some(Registration::with_info::<Plugged>(module, info));
         }
         let is_ambiguous = it.rules.iter().any(|rule| OVER_SOCKETS.find_rule(&rule.id).is_some())
             || it.params.iter().any(|param| OVER_SOCKETS.params.iter().any(|other| other.id == param.id))
             || it.requests.iter().any(|form| OVER_SOCKETS.requests.iter().any(|other| other.verb == form.verb()));
-        (!is_ambiguous && !it.wasi).then(|| Registration::loaded::<Socketed<Plugged>>(module, info))
+        (!is_ambiguous && !it.wasi).then(|| Registration::with_info::<Socketed<Plugged>>(module, info))
     }
 }
 

@@ -70,7 +70,7 @@ macro_rules! modules {
         }
 
         fn registration(module: &'static Module) -> Registration {
-            // The editor's and the checker's wasm modules hold several protocols, so they link only what they use.
+            // A wasm module links only what it uses.
             match module.key {
                 $(
                     #[cfg(feature = $key)]
@@ -79,6 +79,8 @@ macro_rules! modules {
                     #[cfg(feature = $key)]
                     $key if const { cfg!(all(target_os = "unknown", feature = "editor")) } =>
                         Registration::vocabulary::<$type>(module),
+                    #[cfg(feature = $key)]
+                    $key if const { cfg!(target_os = "unknown") } => Registration::without_searches::<$type>(module),
                     #[cfg(feature = $key)]
                     $key => modules!(@whole module, $type $(, $compiled)?),
                 )*

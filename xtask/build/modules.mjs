@@ -60,10 +60,10 @@ const OTHERS = [PLUGIN, EDITOR, CHECKER, PLUGIN_TOOLS, ALL];
 /** Starts the key of a module that has only a node's step function. The key of the protocol's own module follows. */
 export const STEP = 'step-';
 /**
- * LTO takes about a quarter off the time of the checker's searches, and less off a plug-in's. The other three link
+ * LTO takes about a quarter off the time of the checker's searches, and less off a plug-in's. The others link
  * quickly, and get smaller and faster. The remaining modules gain less.
  */
-const WITH_LTO = [CHECKER, PLUGIN_TOOLS, EDITOR, `${STEP}raft`, `${STEP}watercraft`];
+const WITH_LTO = [CHECKER, PLUGIN_TOOLS, EDITOR, ...['raft', 'watercraft', 'itchain', 'pocket'].map((key) => STEP + key)];
 /** Inputs of every module, besides its sources and the manifests. */
 const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
 

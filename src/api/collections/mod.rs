@@ -96,6 +96,11 @@ impl<K, V> SortedMap<K, V> {
 
     /// Retains only the entries for which the predicate returns `true`.
     pub fn retain(&mut self, mut predicate: impl FnMut(&K, &mut V) -> bool) {
+        self.retain_entries(&mut predicate);
+    }
+
+    /// One instantiation serves all predicates.
+    fn retain_entries(&mut self, predicate: &mut dyn FnMut(&K, &mut V) -> bool) {
         self.chunks.iter_mut().for_each(|chunk| chunk.retain_mut(|(key, value)| predicate(key, value)));
         self.chunks.retain(|chunk| !chunk.is_empty());
         self.len = self.chunks.iter().map(Vec::len).sum();

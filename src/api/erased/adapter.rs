@@ -15,8 +15,8 @@ use crate::node::{
 };
 use crate::system_model::Part;
 use crate::view::{
-    Assessment, Content, Describe, Diagram, Drawing, Evidence, InFlight, MessageStyle, Narration, NodeView, Pair,
-    Receipt, RequestInfo, RoundTrips, RunView, SheetRows, Warning,
+    Assessment, Content, Describe, Diagram, Drawing, Evidence, Fields, InFlight, MessageStyle, Narration, NodeView,
+    Pair, Receipt, RequestInfo, RoundTrips, RunView, SheetRows, Warning,
 };
 
 pub(super) struct Adapter<P>(pub PhantomData<fn() -> P>);
@@ -24,7 +24,7 @@ pub(super) struct Adapter<P>(pub PhantomData<fn() -> P>);
 macro_rules! forward {
     ($($field:ident: fn $name:ident($value:ident: &$kind:ident $(, $arg:ident: $type:ty)*) -> $out:ty;)*) => {$(
         fn $name(&self, $value: &Value $(, $arg: $type)*) -> $out {
-            P::DESCRIPTION.$field.$name($value.get::<P, _>() $(, $arg)*)
+            P::$field.$name($value.get::<P, _>() $(, $arg)*)
         }
     )*};
 }
@@ -159,10 +159,10 @@ impl<P: Describe> DynProtocol for Adapter<P> {
         <P as Presentation>::cell(&node, node.params.gaps().map_or(column, |gaps| gaps.columns.slot(column)))
     }
     fn drawing(&self, node: &NodeView<'_, Erased>, column: &str) -> Option<Drawing> {
-        (P::DESCRIPTION.drawing)(&node_view(node), column)
+        P::DRAWING(&node_view(node), column)
     }
     fn diagrams(&self, run: &RunView<'_, Erased>) -> Vec<Diagram> {
-        (P::DESCRIPTION.diagrams)(&run_view(run))
+        P::DIAGRAMS(&run_view(run))
     }
     fn pair(&self, node: &NodeView<'_, Erased>, relation: usize, other: NodeId) -> Pair {
         <P as Presentation>::pair(&node_view(node), relation, other)
@@ -171,29 +171,29 @@ impl<P: Describe> DynProtocol for Adapter<P> {
         <P as Presentation>::rows(&node_view(node), sheet, rows);
     }
     fn health(&self, cluster: ClusterView<'_, Erased>, in_flight: InFlight<'_>) -> Option<Assessment> {
-        (P::DESCRIPTION.health)(&cluster_view(cluster), in_flight)
+        P::HEALTH(&cluster_view(cluster), in_flight)
     }
     fn warnings(&self, switches: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning> {
-        (P::DESCRIPTION.warnings)(rules::<P>(switches), params.get::<P, _>(), trips)
+        P::WARNINGS(rules::<P>(switches), params.get::<P, _>(), trips)
     }
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String> {
-        P::DESCRIPTION.requests.read_request(words, roster).map(Value::new::<P, _>)
+        P::REQUESTS.read_request(words, roster).map(Value::new::<P, _>)
     }
     fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Narration {
-        P::DESCRIPTION.notes.narrate(note.get::<P, _>(), state.map(|state| state.get::<P, _>()), roster)
+        P::NOTES.narrate(note.get::<P, _>(), state.map(|state| state.get::<P, _>()), roster)
     }
     fn outranks(&self, later: &Value, first: &Value) -> bool {
-        P::DESCRIPTION.notes.outranks(later.get::<P, _>(), first.get::<P, _>())
+        P::NOTES.outranks(later.get::<P, _>(), first.get::<P, _>())
     }
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str> {
-        P::DESCRIPTION.key_value_model.client_of(request.get::<P, _>())
+        P::KEY_VALUE_MODEL.client_of(request.get::<P, _>())
     }
     fn request_info(&self, request: &Value, node: Option<&NodeView<'_, Erased>>) -> Option<RequestInfo> {
-        P::DESCRIPTION.requests.request_info(request.get::<P, _>(), node.map(node_view).as_ref())
+        P::REQUESTS.request_info(request.get::<P, _>(), node.map(node_view).as_ref())
     }
     fn evidence(&self, receipt: &Receipt, node: &NodeView<'_, Erased>, notes: &[&Value]) -> Evidence {
         let notes: Vec<&P::Note> = notes.iter().map(|note| note.get::<P, _>()).collect();
-        P::DESCRIPTION.requests.evidence(receipt, &node_view(node), &notes)
+        P::REQUESTS.evidence(receipt, &node_view(node), &notes)
     }
     value_functions!(forward);
 }

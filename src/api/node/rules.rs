@@ -44,6 +44,11 @@ pub trait RuleSet: Data + Default {
     /// The descriptions of all rules, in display order.
     fn infos() -> &'static [RuleInfo];
 
+    /// The id and the default of each rule. A module that needs no more than these does not link the descriptions.
+    fn defaults() -> Vec<(&'static str, bool)> {
+        Self::infos().iter().map(|info| (info.id, info.default)).collect()
+    }
+
     /// Whether the rule at this index in [`infos`](Self::infos) is on; `false` if the index is out of range.
     fn is_on(&self, index: usize) -> bool;
 
@@ -234,6 +239,10 @@ macro_rules! rule_set {
         impl $crate::node::RuleSet for Rules {
             fn infos() -> &'static [$crate::node::RuleInfo] {
                 Self::INFOS
+            }
+
+            fn defaults() -> Vec<(&'static str, bool)> {
+                const { [$(($rule::CARD.id, $rule::CARD.default),)+] }.to_vec()
             }
 
             $(fn presets() -> &'static [$crate::node::RulePreset] {

@@ -1,6 +1,4 @@
 //! What the lab needs to know of a protocol besides its behaviour, as one constant.
-//!
-//! Because it is a constant, a wasm module links only the fields that it reads.
 
 use super::formats::Plain;
 use super::{
@@ -141,27 +139,60 @@ impl<P: Describe> Description<P> {
     }
 }
 
-/// The lists of a protocol, whether they are constants or computed.
-pub mod lists {
-    use super::{Column, Describe, Relation, SearchStart, Sheet};
-
-    macro_rules! lists {
-        ($($name:ident: $item:ty;)*) => {$(
-            #[doc = concat!("[`Description::", stringify!($name), "`](super::Description::", stringify!($name), ") of `P`.")]
-            pub fn $name<P: Describe>() -> &'static [$item] {
-                match P::DESCRIPTION.computed {
-                    Some(computed) => computed.$name(),
-                    None => P::DESCRIPTION.$name,
+macro_rules! fields {
+    ({ $($constant:ident = $field:ident: $type:ty;)* } { $($list:ident: $item:ty;)* }) => {
+        /// The fields of a protocol's [`Description`], one by one. The lab reads them through this trait, because a wasm
+        /// module that names the whole constant links the code of every field.
+        pub trait Fields: Describe {
+            $(
+                #[doc = concat!("[`Description::", stringify!($field), "`].")]
+                const $constant: $type = Self::DESCRIPTION.$field;
+            )*
+            $(
+                #[doc = concat!("[`Description::", stringify!($list), "`], or its [computed](Description::computed) form.")]
+                fn $list() -> &'static [$item] {
+                    match const { Self::DESCRIPTION.computed } {
+                        Some(computed) => computed.$list(),
+                        None => const { Self::DESCRIPTION.$list },
+                    }
                 }
-            }
-        )*};
-    }
+            )*
+        }
+    };
+}
 
-    lists! {
-        columns: Column<P>;
+fields! {
+    {
+        KEY = key: &'static str;
+        TITLE = title: &'static str;
+        SUMMARY = summary: &'static str;
+        WELCOME = welcome: &'static str;
+        COLUMN_DOMAIN = column_domain: fn(&str) -> Domain;
+        ROLES = roles: &'static [RoleInfo];
+        APPEARANCE = appearance: fn() -> Appearance;
+        DRAWING = drawing: fn(&NodeView<'_, Self>, &str) -> Option<Drawing>;
+        DIAGRAMS = diagrams: fn(&RunView<'_, Self>) -> Vec<Diagram>;
+        MESSAGES = messages: &'static dyn MessageFormat<Self>;
+        TIMERS = timers: &'static dyn TimerFormat<Self>;
+        NOTES = notes: &'static dyn Narrator<Self>;
+        REQUESTS = requests: &'static dyn RequestFormat<Self>;
+        KEY_VALUE_MODEL = key_value_model: &'static dyn KeyValueModel<Self>;
+        REAL_TIME = real_time: &'static dyn RealTime<Self>;
+        CONVERGENCE_TIMEOUT_MS = convergence_timeout_ms: fn(&Self::Params) -> u64;
+        WARNINGS = warnings: fn(&Self::Rules, &Self::Params, &RoundTrips) -> Vec<Warning>;
+        HEALTH = health: fn(&ClusterView<'_, Self>, InFlight<'_>) -> Option<Assessment>;
+        TOLERANCE = tolerance: Option<Tolerance>;
+        PROOF = proof: Proof;
+        WORKLOAD = workload: Workload;
+        FACTS = facts: &'static [FactForm];
+    }
+    {
+        columns: Column<Self>;
         detail_columns: &'static str;
-        relations: Relation<P>;
-        sheets: Sheet<P>;
+        relations: Relation<Self>;
+        sheets: Sheet<Self>;
         search_starts: SearchStart;
     }
 }
+
+impl<P: Describe> Fields for P {}

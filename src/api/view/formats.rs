@@ -7,7 +7,7 @@ use std::any::Any;
 use std::fmt::Debug;
 use std::sync::Arc;
 
-use super::{Describe, Evidence, MessageStyle, NodeView, Phrase, Receipt, RequestForm, RequestInfo};
+use super::{Describe, Evidence, Fields, MessageStyle, NodeView, Phrase, Receipt, RequestForm, RequestInfo};
 use crate::node::{NodeId, Protocol, Roster};
 
 /// Names and draws a protocol's messages.
@@ -215,7 +215,7 @@ impl<P: Describe> RequestFormat<P> for Plain {
     }
 
     fn read_request(&self, _: &[&str], _: &Roster) -> Result<P::Request, String> {
-        Err(format!("{} accepts no requests.", P::DESCRIPTION.title))
+        Err(format!("{} accepts no requests.", P::TITLE))
     }
 }
 

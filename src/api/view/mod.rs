@@ -27,7 +27,7 @@ use crate::node::{NodeId, Protocol, Roster};
 pub use appearance::{
     Appearance, CellKind, ColumnStyle, Drawing, MessageShape, MessageStyle, RowDrawings, SequenceEntry,
 };
-pub use description::{ComputedLists, Describe, Description, lists};
+pub use description::{ComputedLists, Describe, Description, Fields};
 pub use diagram::{ByteSpan, Diagram, DiagramBlock, DiagramBody, DiagramPhase, RunView, Transit, TreeNode};
 pub use domain::Domain;
 pub use formats::{KeyValueModel, MessageFormat, Narration, Narrator, RequestFormat, TimerFormat};

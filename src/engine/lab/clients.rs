@@ -290,8 +290,7 @@ impl<P: Presentation> Clients<P> {
 
     /// Numbers the requests by their position in the longest linearization.
     fn order(&mut self) {
-        let mut keys: Vec<Arc<str>> = (0..self.asked.len()).filter_map(|at| self.key_of(at)).collect();
-        keys.sort_unstable();
+        let mut keys: Vec<Arc<str>> = heap_sorted((0..self.asked.len()).filter_map(|at| self.key_of(at)).collect());
         keys.dedup();
         let mut placed: Vec<(usize, usize, usize)> = Vec::new();
         let pairing_steps = Cell::new(0);
@@ -320,8 +319,7 @@ impl<P: Presentation> Clients<P> {
                 placed.push((frame, place, operations[index].call));
             }
         }
-        placed.sort_unstable();
-        for (place, (.., at)) in placed.into_iter().enumerate() {
+        for (place, (.., at)) in heap_sorted(placed).into_iter().enumerate() {
             self.calls[at].place = Some(place + 1);
         }
     }
@@ -384,6 +382,11 @@ impl<P: Presentation> Clients<P> {
         let found = linearize(&history, &Limits::ONLINE);
         if matches!(found.judgement, Judgement::Unchecked(_)) { linearize(&history, &WIDE) } else { found }
     }
+}
+
+/// Sorts a long list with far less code than the sorts of `std`, which every core would have to link.
+fn heap_sorted<T: Ord>(list: Vec<T>) -> Vec<T> {
+    std::collections::BinaryHeap::from(list).into_sorted_vec()
 }
 
 #[cfg(test)]

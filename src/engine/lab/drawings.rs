@@ -105,7 +105,7 @@ impl Drawings {
         let table = match place.and_then(|place| self.tables.remove(place)) {
             Some((_, table)) => table,
             None if position == timeline.position() || columns.is_empty() => Arc::new(draw(timeline.world(), columns)),
-            None => Arc::new(draw(timeline.cursor(position).expect("the shown branch exists").world(), columns)),
+            None => Arc::new(draw(cursor_at(timeline, position).world(), columns)),
         };
         if self.tables.len() >= CACHED_MAX {
             self.tables.pop_front();
@@ -126,7 +126,7 @@ impl Drawings {
         self.history.drain(..outdated.min(self.history.len()));
         let known = start + self.history.len();
         if known < shown {
-            let mut cursor = timeline.cursor(Position { branch, frame: known }).expect("the shown branch exists");
+            let mut cursor = cursor_at(timeline, Position { branch, frame: known });
             for frame in known + 1..=shown {
                 timeline.move_cursor(&mut cursor, frame);
                 let step = cursor.step().expect("every frame but the first has a step");
@@ -192,4 +192,10 @@ fn transit(envelope: &Envelope<Message>, delivered_ms: Option<u64>) -> Option<Tr
     let Envelope { from, to, over, due_ms, content: Payload::Message(message), .. } = envelope else { return None };
     let (arrival_ms, is_delivered) = (delivered_ms.unwrap_or(*due_ms), delivered_ms.is_some());
     Some(Transit { from: *from, to: *to, over: *over, arrival_ms, is_delivered, message })
+}
+
+fn cursor_at(timeline: &Timeline<Erased>, position: Position) -> crate::timeline::Cursor<Erased> {
+    // `expect` would link the `Debug` of every error into each core.
+    let Ok(cursor) = timeline.cursor(position) else { unreachable!("the shown branch exists") };
+    cursor
 }

@@ -2,7 +2,7 @@
 
 use super::diagnostic::{Diagnostic, Errors, quoted};
 use super::expectation::{BROKEN_MARK, EXPECTATIONS_MAX, Expectation};
-use super::lexer::{Line, Reader, Word, after_else, without_bom};
+use super::lexer::{Line, Reader, Word, after_else, without_bom, words_of};
 use super::module_choice::{absent, select_module};
 use super::parsed_action::{Known, ParsedAction, is_verb, nearest_verb, network_setting, settings, time_ms};
 use super::plan::{At, Fix, PlannedAction, Scenario, Verdict};
@@ -535,7 +535,8 @@ fn read_fix(
 }
 
 fn keywords() -> impl Iterator<Item = &'static str> {
-    HEADS.iter().chain(&OTHERS).chain(&TABLE_LINES).map(|(head, _)| *head)
+    const TABLES: [&[&str]; 3] = [&words_of(HEADS), &words_of(OTHERS), &words_of(TABLE_LINES)];
+    TABLES.into_iter().flatten().copied()
 }
 
 fn unknown(line: &Line<'_>, word: Word<'_>) -> Diagnostic {

@@ -308,6 +308,18 @@ impl<'a> Reader<'_, 'a> {
     }
 }
 
+/// The words of a table that also has their help texts. As a constant, it keeps those texts out of every module but the
+/// editor's.
+pub(super) const fn words_of<const N: usize>(table: [(&'static str, &str); N]) -> [&'static str; N] {
+    let mut words = [""; N];
+    let mut index = 0;
+    while index < N {
+        words[index] = table[index].0;
+        index += 1;
+    }
+    words
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

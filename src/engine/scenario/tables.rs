@@ -64,7 +64,7 @@ pub(crate) struct ShownMessages {
 
 /// Whether a line with this keyword belongs to a table. A script that plays differently has to drop those.
 pub fn is_table_line(keyword: &str) -> bool {
-    TABLE_LINES.iter().any(|(known, _)| *known == keyword)
+    const { super::lexer::words_of(TABLE_LINES) }.contains(&keyword)
 }
 
 /// Reads all tables, and continues after errors.

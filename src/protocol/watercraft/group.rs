@@ -10,7 +10,7 @@ use crate::node::{Context, Disk, Effect, Effects, Event, Protocol, Roster};
 use crate::presentation::script;
 use crate::users::held::Held;
 use crate::versions::texts;
-use crate::view::{Column, Describe, Description, MessageFormat, RequestForm, RequestFormat, TimerFormat};
+use crate::view::{Column, Describe, Description, Fields, MessageFormat, RequestForm, RequestFormat, TimerFormat};
 use crate::{Durable, Params, Rules, State, WaterCraft};
 
 /// A peer of a group. Each start needs a `disk_generation` of its own, because the address book is not saved.
@@ -195,11 +195,11 @@ struct Messages;
 
 impl MessageFormat<Group> for Messages {
     fn kind(&self, message: &Message) -> &'static str {
-        WaterCraft::DESCRIPTION.messages.kind(message)
+        WaterCraft::MESSAGES.kind(message)
     }
 
     fn kinds(&self) -> &'static [&'static str] {
-        WaterCraft::DESCRIPTION.messages.kinds()
+        WaterCraft::MESSAGES.kinds()
     }
 }
 
@@ -207,7 +207,7 @@ struct Timers;
 
 impl TimerFormat<Group> for Timers {
     fn timer_word(&self, timer: &Timer, roster: &Roster) -> String {
-        WaterCraft::DESCRIPTION.timers.timer_word(timer, roster)
+        WaterCraft::TIMERS.timer_word(timer, roster)
     }
 }
 

@@ -77,6 +77,7 @@ mod properties;
 mod rules;
 mod state;
 mod tick;
+mod tuples;
 mod users;
 mod versions;
 mod wire;

@@ -8,6 +8,7 @@ use crate::collections::SortedMap;
 use crate::node::NodeId;
 
 use super::hosts::replaced::Counts;
+use super::tuples;
 use super::users::held::Held;
 use super::users::register::is_valid;
 use super::versions::history::{Change, ChangeId};
@@ -24,7 +25,7 @@ pub const VALUE_CHARS_MAX: usize = 80;
 
 /// A peer list: the ids that a node knows, including its own, in ascending order, and its host unless it is still
 /// joining. Only the `keep-first` policy takes the host from the list; the others compute it from the ids.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct List {
     pub peers: Arc<[NodeId]>,
     pub host: Option<NodeId>,
@@ -40,14 +41,17 @@ pub enum Message {
     /// A newcomer asks to be introduced.
     New,
     /// The reply to `WC_NEW`: the peer list, and the register in case the newcomer becomes host.
+    #[serde(serialize_with = "tuples::pair", deserialize_with = "Deserialize::deserialize")]
     Intro { list: List, register: WholeCopy },
     /// A heartbeat from the host, or a member's reply to it. `listed` is the digest of the sender's peer list.
+    #[serde(serialize_with = "tuples::pair", deserialize_with = "Deserialize::deserialize")]
     Ping { listed: u64, register: RegisterReport },
     /// The sender's peer list.
     Peers(List),
     /// A text message from a user.
     User(User),
     /// Without versions, a member asks its host to set a key.
+    #[serde(serialize_with = "tuples::pair", deserialize_with = "Deserialize::deserialize")]
     Set { key: String, value: String },
     /// With versions, a member asks its host to set or delete a key.
     Change(Change),
@@ -110,6 +114,7 @@ impl RegisterReport {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Update {
     /// A host has applied a change to the copy with the digest `base`, in which it has left the values `missed`.
+    #[serde(serialize_with = "tuples::triple", deserialize_with = "Deserialize::deserialize")]
     Applied {
         base: u64,
         change: Change,
@@ -156,6 +161,7 @@ pub enum User {
     /// From a member to its host, which relays it.
     Say(String),
     /// Broadcast by the host to all other nodes.
+    #[serde(serialize_with = "tuples::pair", deserialize_with = "Deserialize::deserialize")]
     Said { author: NodeId, text: String },
     /// Sent directly by its author to one peer.
     Direct(String),

@@ -10,7 +10,7 @@ use consensus_lab_api::node::{
     self, AnswerKind, Connection, Context, Delay, Disk, DiskRecord, Effect, Effects, Event, NodeId, ParamSet,
     RequestId, Roster,
 };
-use consensus_lab_api::view::{Content, Describe, NodeView, Obstacle, lists};
+use consensus_lab_api::view::{Content, Describe, Fields, NodeView, Obstacle};
 use consensus_lab_engine::scenario::LINE_BYTES_MAX;
 
 use super::output::Output;
@@ -157,7 +157,7 @@ impl<P: Describe> Node for Typed<P> {
         let view = NodeView::<P> { me: *me, state: &self.state, disk: &self.disk, roster, rules, params };
         let gap = params.gaps().unwrap_or_default().columns;
         let mut cells = Vec::new();
-        for (slot, column) in lists::columns::<P>().iter().enumerate() {
+        for (slot, column) in P::columns().iter().enumerate() {
             let Some(index) = gap.index(slot) else { continue };
             let Content { text, values, .. } = (column.cell)(&view);
             cells.push((self.plugin.as_ref().map_or(column.id, |info| info.columns[index].id), Cell { text, values }));
@@ -174,18 +174,18 @@ impl<P: Describe> Node for Typed<P> {
     }
 
     fn traits(&self) -> String {
-        to_json(&P::DESCRIPTION.real_time.runtime_traits(&self.ctx.params))
+        to_json(&P::REAL_TIME.runtime_traits(&self.ctx.params))
     }
 
     fn obstacle(&self) -> Option<&'static str> {
-        P::DESCRIPTION.real_time.obstacle(&self.state).map(|obstacle| match obstacle {
+        P::REAL_TIME.obstacle(&self.state).map(|obstacle| match obstacle {
             Obstacle::Joining => "joining",
             Obstacle::Leaderless => "leaderless",
         })
     }
 
     fn canonical(&self, request: &str) -> Result<String, String> {
-        Ok(P::DESCRIPTION.requests.write_request(&self.request(request)?, &self.ctx.roster))
+        Ok(P::REQUESTS.write_request(&self.request(request)?, &self.ctx.roster))
     }
 }
 
@@ -223,14 +223,14 @@ impl<P: Describe> Typed<P> {
             return Err(format!("A request has at most {LINE_BYTES_MAX} bytes."));
         }
         let words: Vec<&str> = text.split_whitespace().collect();
-        let forms = self.plugin.as_ref().map_or(P::DESCRIPTION.requests.requests(), |info| info.requests);
+        let forms = self.plugin.as_ref().map_or(P::REQUESTS.requests(), |info| info.requests);
         let mut verbs: Vec<&str> = forms.iter().map(|form| form.verb).collect();
         verbs.dedup();
         position("request", words.first().copied().unwrap_or_default(), &verbs)?;
         if let Some(info) = &self.plugin {
             info.check_request(&words, &self.ctx.roster)?;
         }
-        P::DESCRIPTION.requests.read_request(&words, &self.ctx.roster)
+        P::REQUESTS.read_request(&words, &self.ctx.roster)
     }
 
     /// Applies a step's effects to the disk and the timers, and describes them.
@@ -238,14 +238,12 @@ impl<P: Describe> Typed<P> {
         let roster = self.ctx.roster.clone();
         let mut output = Output::new();
         let mut failure = None;
-        let own_id =
-            if P::DESCRIPTION.real_time.keeps_request_ids(&self.state) { self.ctx.request_id } else { RequestId::NONE };
+        let own_id = if P::REAL_TIME.keeps_request_ids(&self.state) { self.ctx.request_id } else { RequestId::NONE };
         for effect in effects.iter() {
             if let (Effect::Note(note), Some(_)) = (effect, &self.plugin)
-                && P::DESCRIPTION.notes.note_kind(note) == FAILURE_NOTE_KIND
+                && P::NOTES.note_kind(note) == FAILURE_NOTE_KIND
             {
-                failure =
-                    Some(("plugin", P::DESCRIPTION.notes.narrate(note, None, &roster).sentence(self.ctx.me, &roster)));
+                failure = Some(("plugin", P::NOTES.narrate(note, None, &roster).sentence(self.ctx.me, &roster)));
             }
             self.describe(effect, own_id, &roster, &mut output);
         }
@@ -272,11 +270,11 @@ impl<P: Describe> Typed<P> {
         let mut excess_before = None;
         for effect in effects {
             if let Effect::Save(write) = effect {
-                excess_before.get_or_insert_with(|| P::DESCRIPTION.real_time.disk_excess_bytes(&self.disk));
+                excess_before.get_or_insert_with(|| P::REAL_TIME.disk_excess_bytes(&self.disk));
                 Rc::make_mut(&mut self.disk).apply(write);
             }
         }
-        excess_before.map_or(0, |before| P::DESCRIPTION.real_time.disk_excess_bytes(&self.disk).saturating_sub(before))
+        excess_before.map_or(0, |before| P::REAL_TIME.disk_excess_bytes(&self.disk).saturating_sub(before))
     }
 
     /// Leaves out an effect that asks nothing of the caller: the peer does not exist, or the timer is idle or not set.
@@ -285,7 +283,7 @@ impl<P: Describe> Typed<P> {
         match effect {
             Effect::Send { to, over, message } if exists(to) => {
                 output.word(if over.is_some() { "sendOver" } else { "send" });
-                output.word(roster.name(*to)).word(P::DESCRIPTION.messages.kind(message)).json(message);
+                output.word(roster.name(*to)).word(P::MESSAGES.kind(message)).json(message);
                 if let Some(over) = over {
                     output.word(roster.name(over.dialler)).number(over.attempt.into());
                 }
@@ -323,15 +321,15 @@ impl<P: Describe> Typed<P> {
                     AnswerKind::Failed => "failed",
                     AnswerKind::Unknown => "unknown",
                 };
-                output.word("reply").text(&P::DESCRIPTION.requests.write_request(request, roster));
+                output.word("reply").text(&P::REQUESTS.write_request(request, roster));
                 output.word(status).text(answer.text()).number(reply_id.0);
             }
             Effect::Apply(value) if self.has_notes => {
                 output.word("apply").json(value);
             }
             Effect::Note(note) if self.has_notes => {
-                let text = P::DESCRIPTION.notes.narrate(note, None, roster).sentence(self.ctx.me, roster);
-                output.word("note").word(P::DESCRIPTION.notes.note_kind(note)).text(&text);
+                let text = P::NOTES.narrate(note, None, roster).sentence(self.ctx.me, roster);
+                output.word("note").word(P::NOTES.note_kind(note)).text(&text);
             }
             _ => {}
         }
@@ -341,7 +339,7 @@ impl<P: Describe> Typed<P> {
     fn set_timer(&mut self, timer: P::Timer, after: Delay) -> &str {
         let index = self.timers.partition_point(|(other, ..)| *other < timer);
         if self.timers.get(index).is_none_or(|(other, ..)| *other != timer) {
-            let mut name = P::DESCRIPTION.timers.timer_word(&timer, &self.ctx.roster);
+            let mut name = P::TIMERS.timer_word(&timer, &self.ctx.roster);
             while self.timers.iter().any(|(_, other, _)| *other == name) {
                 name.push('+');
             }
@@ -365,7 +363,7 @@ fn as_simulated<P: Describe>(effects: Effects<P>) -> Effects<P> {
     let mut simulated = Effects::new();
     for mut effect in effects {
         if let Effect::Reply { request, answer, .. } = &mut effect {
-            P::DESCRIPTION.real_time.shorten_reply(request, answer);
+            P::REAL_TIME.shorten_reply(request, answer);
         }
         simulated.push(effect);
     }

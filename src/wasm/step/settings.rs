@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use consensus_lab_api::info::ProtocolInfo;
 use consensus_lab_api::loaded::FOUNDERS_PARAM;
-use consensus_lab_api::node::{Context, NodeId, ParamSet, Protocol, Roster, RuleInfo, RuleSet};
+use consensus_lab_api::node::{Context, NodeId, ParamSet, Protocol, Roster, RuleSet};
 
 use super::wire::Config;
 
@@ -33,7 +33,7 @@ pub fn context<P: Protocol>(config: &Config, plugin: PluginInfo<'_>) -> Result<C
         ctx.params.set(FOUNDERS_PARAM, &config.members.join(" ")).map_err(|error| error.to_string())?;
         ctx.clock = loaded.system_model().has_local_clock.then_some((config.now_ms, 0));
     }
-    let rule_ids: Vec<&str> = rules::<P>(plugin).iter().map(|rule| rule.id).collect();
+    let rule_ids: Vec<&str> = rules::<P>(plugin).iter().map(|(id, _)| *id).collect();
     for (id, is_on) in &config.rules {
         ctx.rules.switch(ctx.rules.gap().slot(position("rule", id, &rule_ids)?), *is_on);
     }
@@ -49,13 +49,13 @@ pub fn context<P: Protocol>(config: &Config, plugin: PluginInfo<'_>) -> Result<C
 pub fn script_lines<P: Protocol>(ctx: &Context<P>, plugin: PluginInfo<'_>) -> String {
     let mut lines = "rules none".to_owned();
     let own_len = plugin.map_or(P::Rules::own_len(), |info| info.own_len);
-    for (index, rule) in rules::<P>(plugin).iter().enumerate() {
+    for (index, (id, default)) in rules::<P>(plugin).into_iter().enumerate() {
         let is_on = ctx.rules.is_on(ctx.rules.gap().slot(index));
         // `none` leaves the rules of the sockets at their defaults.
-        let was_on = index >= own_len && rule.default;
+        let was_on = index >= own_len && default;
         if is_on != was_on {
             lines += if is_on { " +" } else { " -" };
-            lines += rule.id;
+            lines += id;
         }
     }
     for (index, param) in ctx.params.infos().iter().enumerate() {
@@ -64,8 +64,9 @@ pub fn script_lines<P: Protocol>(ctx: &Context<P>, plugin: PluginInfo<'_>) -> St
     lines
 }
 
-fn rules<P: Protocol>(plugin: PluginInfo<'_>) -> &'static [RuleInfo] {
-    plugin.map_or(P::Rules::infos(), |info| info.rules)
+/// The id and the default of each rule.
+fn rules<P: Protocol>(plugin: PluginInfo<'_>) -> Vec<(&'static str, bool)> {
+    plugin.map_or_else(P::Rules::defaults, |info| info.rules.iter().map(|rule| (rule.id, rule.default)).collect())
 }
 
 pub fn member(roster: &Roster, name: &str) -> Result<NodeId, String> {

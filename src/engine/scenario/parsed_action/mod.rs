@@ -62,6 +62,8 @@ pub(super) const VERBS: [(&str, &str); 33] = [
     ("cancel", "Stops requests that are sent periodically"),
 ];
 
+static VERB_WORDS: [&str; VERBS.len()] = super::lexer::words_of(VERBS);
+
 /// The placeholder for a request's 1-based sequence number in a workload.
 pub(super) const COUNTER: &str = "{n}";
 
@@ -237,10 +239,10 @@ impl<'k> Known<'k> {
 
 /// The verb closest to a misspelled word.
 pub(super) fn nearest_verb(word: &str) -> Option<String> {
-    nearest(word, VERBS.iter().map(|(verb, _)| *verb))
+    nearest(word, VERB_WORDS.iter().copied())
 }
 
 /// Whether a word is one of the verbs common to all protocols.
 pub(crate) fn is_verb(word: &str) -> bool {
-    VERBS.iter().any(|(verb, _)| *verb == word)
+    VERB_WORDS.contains(&word)
 }

@@ -1,6 +1,6 @@
 //! Parses a client's request against the forms that the protocol declares.
 
-use super::{COUNTER, Known, ParsedAction, VERBS, is_verb, time_ms};
+use super::{COUNTER, Known, ParsedAction, VERB_WORDS, is_verb, time_ms};
 use crate::model::Model;
 use crate::scenario::completion::List;
 use crate::scenario::diagnostic::{Diagnostic, quoted};
@@ -23,7 +23,7 @@ impl Known<'_> {
                 return Err(self.rule_as_action(words, verb));
             }
             line.seek(verb, List::Actions);
-            let mut all: Vec<&str> = VERBS.iter().map(|(verb, _)| *verb).collect();
+            let mut all: Vec<&str> = VERB_WORDS.to_vec();
             // A verb can have several forms. List it once.
             requests.for_each(|request| {
                 if !all.contains(&request) {

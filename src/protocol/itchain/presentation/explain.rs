@@ -78,7 +78,7 @@ pub fn timer(timer: Timer, roster: &Roster) -> (String, String) {
             return (format!("redial:{name}"), format!("redial of {name}"));
         }
         Timer::OwnVote(stage, id) => {
-            let word = format!("own_vote:{}:{}", stage_name(stage).to_lowercase(), id.height);
+            let word = format!("own_vote:{}:{}", stage_name(stage).to_ascii_lowercase(), id.height);
             return (word, "disk write of its vote".to_owned());
         }
         Timer::Election => ("election", "election timeout"),

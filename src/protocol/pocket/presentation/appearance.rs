@@ -6,7 +6,9 @@ use super::{carried, diagrams};
 use crate::adapter::null_sink::NullSink;
 use crate::adapter::socketed::{Note, Socketed};
 use crate::socket::{ReadRoutine, Socket};
-use crate::view::{Appearance, CellKind, ColumnStyle, Describe, Diagram, Drawing, MessageShape, MessageStyle, RunView};
+use crate::view::{
+    Appearance, CellKind, ColumnStyle, Describe, Diagram, Drawing, Fields, MessageShape, MessageStyle, RunView,
+};
 use crate::wire::chunk_reader::StreamPosition;
 use crate::wire::decoded::{self, decode};
 use crate::wire::{HEADER_BYTES, Wire};
@@ -29,11 +31,11 @@ const COLUMNS: &[ColumnStyle] = &[
 
 /// Whether no protocol runs above the sockets.
 fn is_alone<P: Describe>() -> bool {
-    P::DESCRIPTION.key == NullSink::DESCRIPTION.key
+    P::KEY == NullSink::KEY
 }
 
 pub fn appearance<P: Describe>() -> Appearance {
-    let mut appearance = (P::DESCRIPTION.appearance)();
+    let mut appearance = P::APPEARANCE();
     appearance.link_relation = appearance.link_relation.or(Some("socket"));
     if is_alone::<P>() {
         appearance.columns = COLUMNS.to_vec();
@@ -50,7 +52,7 @@ pub fn appearance<P: Describe>() -> Appearance {
 
 pub fn drawing<P: Describe>(node: &Node<'_, P>, column: &str) -> Option<Drawing> {
     if column != READING.id {
-        return (P::DESCRIPTION.drawing)(&inner(node), column);
+        return P::DRAWING(&inner(node), column);
     }
     let open = || node.state.net.sockets().filter(|pooled| pooled.is_open()).map(|pooled| &pooled.socket);
     let is_busy = |socket: &&Socket| socket.read_routine() != ReadRoutine::Waits(StreamPosition::Header { has: 0 });
@@ -75,7 +77,7 @@ pub fn drawing<P: Describe>(node: &Node<'_, P>, column: &str) -> Option<Drawing>
 pub fn message_style<P: Describe>(message: &Wire) -> MessageStyle {
     let decoded = decode(message);
     if let Some(message) = carried::<P>(&decoded) {
-        return P::DESCRIPTION.messages.message_style(&message);
+        return P::MESSAGES.message_style(&message);
     }
     let shape = match decoded::kind(&decoded) {
         Some("CREDIT" | "PROBE" | "ALIVE") => MessageShape::Heartbeat,
@@ -100,5 +102,5 @@ pub fn diagrams<P: Describe>(run: &RunView<'_, Socketed<P>>) -> Vec<Diagram> {
         Note::Inner(note) => Some((*at_ms, *node, note)),
         _ => None,
     }));
-    (P::DESCRIPTION.diagrams)(&above)
+    P::DIAGRAMS(&above)
 }

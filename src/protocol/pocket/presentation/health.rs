@@ -9,19 +9,16 @@ use crate::node::{ClusterView, NodeId};
 use crate::observer::Audience;
 use crate::properties::inner_view;
 use crate::view::HealthStatus::{Recovering, Split, Unavailable, Working};
-use crate::view::{Assessment, Describe, InFlight};
+use crate::view::{Assessment, Describe, Fields, InFlight};
 
 pub fn assess<P: Describe>(cluster: &ClusterView<'_, Socketed<P>>, in_flight: InFlight<'_>) -> Option<Assessment> {
     let deaf: Vec<NodeId> = cluster.active().filter(|(_, state)| is_deaf(&state.net)).map(|(node, _)| node).collect();
-    if P::DESCRIPTION.key == NullSink::DESCRIPTION.key {
+    if P::KEY == NullSink::KEY {
         return Some(assess_sockets(cluster, &deaf));
     }
     let reaches =
         |from, to| (cluster.reaches)(from, to) && (from == to || !(deaf.contains(&from) || deaf.contains(&to)));
-    (P::DESCRIPTION.health)(
-        &ClusterView { reaches: &reaches, groups: OnceCell::new(), ..inner_view(cluster) },
-        in_flight,
-    )
+    P::HEALTH(&ClusterView { reaches: &reaches, groups: OnceCell::new(), ..inner_view(cluster) }, in_flight)
 }
 
 fn is_deaf(net: &Net) -> bool {

@@ -10,7 +10,7 @@ use crate::adapter::socketed::Socketed;
 use crate::adapter::static_cache::cached;
 use crate::net::Pooled;
 use crate::node::NodeId;
-use crate::view::{Column, Content, Describe, NodeView, Pair, Relation, RequestForm, Sheet, SheetRows, lists};
+use crate::view::{Column, Content, Describe, Fields, NodeView, Pair, Relation, RequestForm, Sheet, SheetRows};
 
 /// A view of one node.
 pub(super) type Node<'a, P> = NodeView<'a, Socketed<P>>;
@@ -39,16 +39,16 @@ pub fn columns<P: Describe>() -> &'static [Column<Socketed<P>>] {
             is_durable: column.is_durable,
             cell: Box::leak(Box::new(move |node: &Node<'_, P>| (column.cell)(&inner(node)))),
         };
-        lists::columns::<P>().iter().map(wrap).chain(columns::own()).collect()
+        P::columns().iter().map(wrap).chain(columns::own()).collect()
     })
 }
 
 /// The detail columns. Underneath a real protocol, these include all of the sockets' columns except `sockets`.
 pub fn detail_columns<P: Describe>() -> &'static [&'static str] {
     cached::<Socketed<P>, _>("detail columns", || {
-        let is_alone = P::DESCRIPTION.key == NullSink::DESCRIPTION.key;
+        let is_alone = P::KEY == NullSink::KEY;
         let own = if is_alone { columns::DETAILS.to_vec() } else { columns::all_but_sockets::<P>() };
-        [lists::detail_columns::<P>(), &own].concat()
+        [P::detail_columns(), &own].concat()
     })
 }
 
@@ -67,7 +67,7 @@ pub fn relations<P: Describe>() -> &'static [Relation<Socketed<P>>] {
             help: "→ outbound socket, ← inbound socket, … not open yet.",
             pair: &|node: &Node<'_, P>, other| socket(node, other),
         };
-        lists::relations::<P>().iter().map(wrap).chain([own]).collect()
+        P::relations().iter().map(wrap).chain([own]).collect()
     })
 }
 
@@ -82,13 +82,13 @@ pub fn sheets<P: Describe>() -> &'static [Sheet<Socketed<P>>] {
             columns: sheet.columns,
             rows: Box::leak(Box::new(move |node: &Node<'_, P>, rows: &mut SheetRows| (sheet.rows)(&inner(node), rows))),
         };
-        lists::sheets::<P>().iter().map(wrap).chain(sheets::own()).collect()
+        P::sheets().iter().map(wrap).chain(sheets::own()).collect()
     })
 }
 
 /// The consensus layer's request forms, followed by the network module's commands.
 pub fn requests<P: Describe>() -> &'static [RequestForm] {
-    cached::<Socketed<P>, _>("requests", || [P::DESCRIPTION.requests.requests(), ORDERS].concat())
+    cached::<Socketed<P>, _>("requests", || [P::REQUESTS.requests(), ORDERS].concat())
 }
 
 const ORDERS: &[RequestForm] = &[

@@ -41,9 +41,9 @@ struct Fields {
 
 impl<'de> Deserialize<'de> for Durable {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        // Only stores are JSON. A worker gets the fields as bytes.
+        // Only stores are JSON, whose reader accepts a list for a struct. A worker gets the fields as bytes.
         if deserializer.is_human_readable() {
-            deserializer.deserialize_any(FieldsOrIds)
+            deserializer.deserialize_struct("Durable", &["addresses", "starts"], FieldsOrIds)
         } else {
             Fields::deserialize(deserializer)
         }

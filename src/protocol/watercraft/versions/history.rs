@@ -28,14 +28,14 @@ pub const COUNT_MAX: u64 = 1 << 53;
 pub type Writer = Arc<str>;
 
 /// The id of a change. A writer numbers its changes from 1, and they are applied in that order.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ChangeId {
     pub writer: Writer,
     pub serial: u64,
 }
 
 /// A set or, without a value, a deletion.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Change {
     pub id: ChangeId,
     /// The values of the key that it removes.

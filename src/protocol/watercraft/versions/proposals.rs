@@ -19,7 +19,7 @@ use crate::users::held::Held;
 const WAITING_MAX: usize = 256;
 
 /// A change with the conditions under which a host applies it.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Proposal {
     /// The serial of its writer before the update's first proposal.
     pub after: u64,

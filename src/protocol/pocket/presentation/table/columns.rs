@@ -9,7 +9,7 @@ use crate::broadcast::Broadcast;
 use crate::collections::sort_by_key;
 use crate::net::{NetStatus, ReceivedPacket};
 use crate::socket::{Counters, Kind, ReadRoutine, Socket, WriteRoutine};
-use crate::view::{Column, Content, Describe, Domain};
+use crate::view::{Column, Content, Describe, Domain, Fields};
 
 /// The detail columns when the sockets run alone.
 pub const DETAILS: &[&str] = &[
@@ -157,7 +157,7 @@ pub fn own<P: Describe>() -> Vec<Column<Socketed<P>>> {
             bad_unless_zero(node.state.net.lost().into())
         }),
     ];
-    if P::DESCRIPTION.key == NullSink::DESCRIPTION.key {
+    if P::KEY == NullSink::KEY {
         columns.push(column("texts", "Texts", "The texts of the broadcasts that it knows; …2 omits two.", &texts));
     }
     columns
