@@ -27,7 +27,8 @@ const INDEX = 'docs/requests.md';
 
 /** The variants of all public enums, each with its doc comment. @param {string} source @returns {Variant[]} */
 function variantsIn(source) {
-  return [...source.matchAll(/^pub enum (\w+).*\{\n([\s\S]*?)^\}/gm)].flatMap(([, type = '', body = '']) =>
+  const withoutAttributes = source.replace(/^ {4}#\[.*\]\n/gm, '');
+  return [...withoutAttributes.matchAll(/^pub enum (\w+).*\{\n([\s\S]*?)^\}/gm)].flatMap(([, type = '', body = '']) =>
     [...body.matchAll(/((?:^ {4}\/\/\/.*\n)*)^ {4}([A-Z]\w*)(.*)/gm)].map(([, lines = '', name = '', fields = '']) => {
       const doc = lines.replace(/\s*\/\/\/\s*/g, ' ').replace(/\[(`.+?`)\]/g, '$1');
       return { type, name, fields, doc: doc.trim() };
@@ -58,7 +59,7 @@ export function timersIn(source) {
  * @param {string} source - of a protocol
  */
 export function messageIn(kind, source) {
-  const comment = new RegExp(`^ *// (.+)\\n(?:.*=>)? *"${kind}",?$`, 'm').exec(source)?.[1];
+  const comment = new RegExp(`^ *// (.+)\\n(?:.*\\n *\\|)*(?:.*=>)? *"${kind}",?$`, 'm').exec(source)?.[1];
   const [, type, name] = new RegExp(`^ *(\\w+)::(\\w+).*=> "${kind}",$`, 'm').exec(source) ?? [];
   const doc = comment ?? variantsIn(source).find((one) => one.type === type && one.name === name)?.doc;
   if (!doc) throw new Stop(`The message ${kind} needs a comment for the reference, on its variant or its match arm.`);
