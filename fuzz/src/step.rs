@@ -8,9 +8,9 @@ use consensus_lab::protocol::itchain::ItChain;
 use consensus_lab::protocol::pocket::{Pocket, Socketed};
 use consensus_lab::protocol::raft::Raft;
 use consensus_lab::protocol::watercraft::WaterCraft;
-use consensus_lab::view::{Describe, Fields, NodeView, SheetRows};
+use consensus_lab::view::{Describe, NodeView, SheetRows};
 use consensus_lab_api::node::rules_of_bits;
-use consensus_lab_api::view::lists;
+use consensus_lab_api::view::Fields;
 use serde::Deserialize;
 
 use super::anything::Decisions;

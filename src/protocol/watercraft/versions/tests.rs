@@ -192,5 +192,5 @@ fn the_hashes_in_the_ids_of_writers_keep_their_values() {
         Request::Update { id: 1, key, value: None },
     ];
     let boots = [Boot::First, Boot::Restarted, Boot::Numbered(node, Connection { dialler: node, attempt: 2 })];
-    assert_eq!(fingerprint_of(&(requests, boots)), 0);
+    assert_eq!(fingerprint_of(&(requests, boots)), 15_721_037_895_114_501_386);
 }
