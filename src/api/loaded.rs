@@ -42,7 +42,7 @@ impl Gap {
 /// The gaps in a protocol's columns and properties.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Gaps {
-    /// In [`Describe::columns`](crate::view::Describe::columns).
+    /// In [`Description::columns`](crate::view::Description::columns).
     pub columns: Gap,
     /// In [`Protocol::properties`](crate::node::Protocol::properties).
     pub properties: Gap,
@@ -187,7 +187,7 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
     fn state_identity(&self) -> &'static str;
 }
 
-/// What `Describe::key_of`, `is_read` and `held_after` say about the request of a compiled protocol.
+/// What `KeyValueModel::key_of`, `is_read` and `held_after` say about the request of a compiled protocol.
 pub trait ClientOperation {
     /// The index of the property that checks these operations.
     fn property(&self) -> usize;

@@ -150,7 +150,7 @@ export type Appearance = {
    */
   columns: Array<ColumnStyle>;
   /**
-   * The heading of the timer column; see [`Exhibit::is_timeout`](super::Exhibit::is_timeout).
+   * The heading of the timer column; see [`TimerFormat::is_timeout`](super::TimerFormat::is_timeout).
    */
   timeoutTitle: string;
   /**
@@ -175,7 +175,7 @@ export type Appearance = {
    */
   pendingLabel: string;
   /**
-   * Whether [`Exhibit::diagrams`](super::Exhibit::diagrams) returns any.
+   * Whether [`Description::diagrams`](super::Description::diagrams) returns any.
    */
   hasDiagrams: boolean;
   /**
@@ -1190,7 +1190,7 @@ export type CardPlan = {
    */
   columns: Array<number>;
   /**
-   * So many of those are shown even where they do not fit.
+   * This many of those are shown even where they do not fit.
    */
   required: number;
   /**
@@ -1729,7 +1729,8 @@ export type FailureTable = {
    */
   timeMs: number;
   /**
-   * Its event, or at the turning point what is wrong, without a full stop. It is empty if the chain has no line for this table.
+   * Its event, or at the turning point what is wrong, without a full stop. It is empty if the chain has no line for
+   * this table.
    */
   headline: string;
   /**
@@ -1741,7 +1742,8 @@ export type FailureTable = {
    */
   instead: string;
   /**
-   * The message or timer that the turning point's step handles, what it sends, and what it fails to send. Empty elsewhere.
+   * The message or timer that the turning point's step handles, what it sends, and what it fails to send. Empty
+   * elsewhere.
    */
   messages: Array<string>;
   /**
@@ -2590,8 +2592,14 @@ export type StallWarning = {
   script: string;
 };
 
+/**
+ * How far a run with random faults has come.
+ */
 export type FaultPhase = 'faults' | 'healed' | 'ended' | 'quiet' | 'impaired';
 
+/**
+ * What the page has seen of one property in a run.
+ */
 export type ObservedProperty = {
   id: string;
   title: string;
@@ -2619,6 +2627,9 @@ export type ObservedRun = {
   properties: Array<ObservedProperty>;
 };
 
+/**
+ * The verdict of a search, with what it rests on.
+ */
 export type SearchConclusion = {
   verdict: SearchVerdict;
   /**

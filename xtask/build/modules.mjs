@@ -63,7 +63,12 @@ export const STEP = 'step-';
  * LTO takes about a quarter off the time of the checker's searches, and less off a plug-in's. The others link
  * quickly, and get smaller and faster. The remaining modules gain less.
  */
-const WITH_LTO = [CHECKER, PLUGIN_TOOLS, EDITOR, ...['raft', 'watercraft', 'itchain', 'pocket'].map((key) => STEP + key)];
+const WITH_LTO = [
+  CHECKER,
+  PLUGIN_TOOLS,
+  EDITOR,
+  ...['raft', 'watercraft', 'itchain', 'pocket'].map((key) => STEP + key),
+];
 /** Inputs of every module, besides its sources and the manifests. */
 const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
 

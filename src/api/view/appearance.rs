@@ -73,7 +73,7 @@ impl ColumnStyle {
 pub struct Appearance {
     /// The styled columns, from left to right. Other columns follow them as text.
     pub columns: Vec<ColumnStyle>,
-    /// The heading of the timer column; see [`Describe::is_timeout`](super::Describe::is_timeout).
+    /// The heading of the timer column; see [`TimerFormat::is_timeout`](super::TimerFormat::is_timeout).
     pub timeout_title: &'static str,
     /// The rank of the timer column; with 0 the table has none.
     pub timeout_rank: u8,
@@ -86,7 +86,7 @@ pub struct Appearance {
     pub committed_label: &'static str,
     /// The legend's label for any other entry.
     pub pending_label: &'static str,
-    /// Whether [`Describe::diagrams`](super::Describe::diagrams) returns any.
+    /// Whether [`Description::diagrams`](super::Description::diagrams) returns any.
     pub has_diagrams: bool,
     /// The number of past frames that are replayed to collect notes and delivered messages for the diagrams.
     pub history_frames: u16,

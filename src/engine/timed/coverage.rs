@@ -28,7 +28,7 @@ pub const UNJUDGED_HISTORY: [Reason; 3] = [Reason::NoRead, Reason::NoWrite, Reas
 
 pub type Request = <Erased as Model>::Request;
 
-/// What a pass rests on. Only [`Coverage::conclude`] makes it, and other processes read it from JSON.
+/// What a pass rests on. Only `Coverage::conclude` makes it, and other processes read it from JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Evidence {
     /// The frames that were played and judged, or the states of a search.
