@@ -518,3 +518,12 @@ fn a_vote_is_reported_before_its_term_change() {
         assert!(sentence.starts_with("b votes for a"), "{transport}: {sentence}");
     }
 }
+
+#[test]
+fn an_action_of_a_saved_run_is_translated_at_its_frame() {
+    let script = "protocol itchain\nnodes A\nat 1s crash A\nat 2s spawn B through A\nat 4s restart A\nrun 5s\n";
+    let mut lab = open(script, Some("42"), false).expect("the script is valid");
+    lab.run(Limits { until_ms: 4_500, events_max: 1_000 }).expect("it runs");
+    assert_eq!(lab.restore_action("force redial at B"), "force redial:A at B");
+    assert_eq!(lab.restore_action("crash B"), "crash B");
+}

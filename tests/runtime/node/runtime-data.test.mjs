@@ -88,7 +88,7 @@ test('a node of VR reports that it cannot recover', async (t) => {
   assert.match(message, /a has not recovered yet.*empty stores/);
 });
 
-test('a store of an earlier format gets format 3 with its first write, and a later one is left alone', async (t) => {
+test('a store of an earlier format gets format 4 with its first write, and a later one is left alone', async (t) => {
   const store = memoryStore();
   const options = { protocol: 'raft', params: QUICK_RAFT, store };
   const relabel = (format) => {
@@ -97,16 +97,16 @@ test('a store of an earlier format gets format 3 with its first write, and a lat
     for (const entry of rest) store.append(entry);
   };
   let value = 'nothing';
-  for (const format of [1, 2, 4]) {
+  for (const format of [1, 2, 3, 5]) {
     const node = await start(t, options);
     assert.equal(await insist(() => node.request('read x')), value);
     value = String(format);
     await insist(() => node.request(`write x=${value}`));
     await node.stop();
-    assert.equal(JSON.parse(store.read()[0]).format, 3);
+    assert.equal(JSON.parse(store.read()[0]).format, 4);
     relabel(format);
   }
   const before = store.read();
-  await assert.rejects(start(t, options), /format 4, which needs a newer version/);
+  await assert.rejects(start(t, options), /format 5, which needs a newer version/);
   assert.deepEqual(store.read(), before);
 });

@@ -152,7 +152,7 @@ test('a node is refused with the reason, and the cluster goes on', async (t) => 
     [{ members: ['b', 'a', 'c'] }, /b was refused: b has the members “b a c”, but a has “a b c”/],
     [{ name: 'd', members: ['a', 'd'] }, /d has the members “a d”/],
     [{ protocol: 'watercraft' }, /b runs watercraft, but a runs raft/],
-    [{ protocol: { ...raft, version: '9.9.9+1f' } }, /b and a have different code for raft/],
+    [{ protocol: { ...raft, version: '9.9.9+1f' } }, /b has version 9\.9\.9 .* All peers need the same version/],
     [{ name: 'a' }, /The name a is in use/],
   ]) {
     await assert.rejects(start(t, { name: 'b', transport, ...options }), reason);

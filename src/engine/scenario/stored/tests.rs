@@ -178,14 +178,6 @@ fn a_per_peer_timer_is_translated_beyond_the_end_of_the_script() {
 }
 
 #[test]
-fn an_action_of_a_saved_run_is_translated_at_its_frame() {
-    let mut lab = crate::testing::open(REDIALLING, Some("42"), false).expect("the script is valid");
-    lab.run(crate::lab::Limits { until_ms: 4_500, events_max: 1_000 }).expect("it runs");
-    assert_eq!(lab.restore_action("force redial at B"), "force redial:A at B");
-    assert_eq!(lab.restore_action("crash B"), "crash B");
-}
-
-#[test]
 fn a_counterexample_without_a_mark_gets_one() {
     let body = format!("{RAFT}run 1s\nat 1s crash a\nexpect property election_safety\n");
     for (start, mark) in [
