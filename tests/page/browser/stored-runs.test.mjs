@@ -9,7 +9,7 @@ import { releases as fixtures } from '../../../xtask/release/releases.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { assertShows, releases, shownBy } from '../../support/stored-runs.mjs';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { continueStored, drop, textsOf, until, untilHead } from '../../support/browser/lab.mjs';
+import { continueStored, drop, early, textsOf, until, untilHead } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** The unit tests open all of them, without a browser. */
@@ -19,12 +19,21 @@ const isInSample = (_, index) => index % 12 === 0;
 const WITHOUT_STATUS =
   'This file does not say whether it is a counterexample: it has no known “status”. Apalache and “quint verify” write none.';
 
+/** A run is drawn with its notices before it is ready. Its cards then play it on, which can add others. */
+const NOTING = {
+  before: early(() => {
+    document.addEventListener('lab-ready', ({ target }) => {
+      const notices = [...target.shadowRoot.querySelectorAll('.notice span')];
+      window.noticesAtOpening = notices.map(({ textContent }) => textContent.replace(/\s+/g, ' ').trim());
+    });
+  }),
+};
+
 async function assertOpens(page, fixture) {
   await until(page, (element) => element.lab && element.lab !== window.before);
   assertShows(await page.evaluate(`(${shownBy})(window.before = document.querySelector('#lab').lab)`), fixture);
   const notices = /\/trace(-itf)?$/.test(fixture.name) ? [WITHOUT_STATUS] : fixture.notices;
-  // A run is drawn with its notices before the element has a lab.
-  const shown = await textsOf(page, '.notice span');
+  const shown = await page.evaluate(() => window.noticesAtOpening);
   assert.deepEqual(shown, notices, fixture.name);
 }
 
@@ -42,7 +51,7 @@ const isSuperseded = ({ release }) => ['0.2.0', '2d1ef95b'].includes(release);
 for (const { release, links, records } of sampled(releases, (one) => !isSuperseded(one))) {
   eachBrowser(`the links and downloaded runs of ${release} open as they were`, async ({ open }) => {
     const [first, ...others] = sampled(links, isInSample);
-    const page = await open(PAGE + first.fragment);
+    const page = await open(PAGE + first.fragment, NOTING);
     await assertOpens(page, first);
     for (const link of others) {
       await page.evaluate((fragment) => void location.assign(fragment), link.fragment);
@@ -59,7 +68,7 @@ for (const { release, links, records } of sampled(releases, (one) => !isSupersed
 for (const { release, records } of sampled(releases, (one) => ['10e1b73', '605524bd'].includes(one.release))) {
   eachBrowser(`a run that ${release} left in the browser is continued`, async ({ open, url }) => {
     const record = records.find(({ shows }) => shows.branches.length > 1);
-    const page = await open('/tests/data/pages/blank.html');
+    const page = await open('/tests/data/pages/blank.html', NOTING);
     await page.evaluate(async (text) => {
       const { put } = await import('/tests/support/browser/run-database.js');
       await put({ run: text });
@@ -75,7 +84,7 @@ for (const { release, records } of sampled(releases, (one) => ['10e1b73', '60552
 
   eachBrowser(`the runs that ${release} had set aside are offered`, async ({ open, url }) => {
     const [aside, refused] = records.filter(({ name }) => /raft|watercraft/.test(name));
-    const page = await open('/tests/data/pages/blank.html');
+    const page = await open('/tests/data/pages/blank.html', NOTING);
     await page.evaluate(
       async (values) => {
         const { put } = await import('/tests/support/browser/run-database.js');
@@ -99,7 +108,7 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
   eachBrowser(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
     const { shows, ...stored } = release.json('store.json');
     const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
-    const page = await open('/tests/data/pages/blank.html');
+    const page = await open('/tests/data/pages/blank.html', NOTING);
     await page.evaluate(async ({ runs, localStorage: settings }) => {
       const { put } = await import('/tests/support/browser/run-database.js');
       await put(runs);
