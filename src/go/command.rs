@@ -74,11 +74,9 @@ impl Go {
             } else {
                 let checked = Lab::load(environment, assignment, &mut report)
                     .and_then(|lab| lab.check(environment, self.is_fresh, &is_stopped, &mut report));
-                // A service that nobody has asked for does not take Raft's verdict away.
-                let is_extra = assignment.scope.has_service() && self.part.is_none();
                 match checked {
                     Ok(()) => {}
-                    Err(why) if report.failures.is_empty() && !is_extra => return Err(CallError::Usage(why)),
+                    Err(why) if report.failures.is_empty() => return Err(CallError::Usage(why)),
                     Err(why) => report.give_up(part, &why),
                 }
             }

@@ -319,5 +319,12 @@ test('a service that does not compile leaves Raft to be checked, and is in the l
   assert.match(stdout, /\nNot checked: kv \(the lab cannot compile or follow it, and --part kv says why\)\.\n$/);
 });
 
+test('a service that reaches a limit of the lab does not pass, although nobody has selected it', () => {
+  const greedy = 'hoard := [][]byte{}; for { hoard = append(hoard, make([]byte, 1<<20)) }';
+  const { status, error } = check(write(serviceFiles({ server: [[APPEND, greedy]] })), '--runs', '6');
+  assert.equal(status, 2);
+  assert.match(error.message, /MiB/);
+});
+
 // This comes last, as the tests above find the failures.
 test('the chains and captions of these failures pass the audit', auditKept);
