@@ -17,6 +17,7 @@ mod linearizability;
 mod lint;
 mod merge;
 mod output_file;
+mod output_kind;
 mod plugins;
 mod render;
 mod report;
@@ -51,6 +52,8 @@ use consensus_lab_host::CallError;
 use consensus_lab_host::args::DEFAULT_SEED as SEED;
 use context::Context;
 pub use files::decode;
+use output_file::OutputFile;
+use output_kind::OutputKind;
 pub use plugins::Plugins;
 use status::Status;
 
@@ -132,18 +135,16 @@ impl Command {
         Ok(())
     }
 
-    /// The file that `--output` names. It must be none of the command's inputs.
-    fn output_file(&self, plugin_files: &[PathBuf]) -> Result<Option<PathBuf>, CallError> {
-        let (option, inputs) = match self {
-            Self::Find(command) => (&command.output, command.script.as_slice()),
-            Self::Swarm(command) => (&command.output, command.file.as_slice()),
-            Self::Sweep(command) => (&command.output, [].as_slice()),
-            Self::Merge(command) => (&command.output, command.paths.as_slice()),
+    /// The file that the `--output` of a search names.
+    fn output_file(&self, plugin_files: &[PathBuf]) -> Result<Option<OutputFile>, CallError> {
+        let (option, kind, inputs) = match self {
+            Self::Find(command) => (&command.output, OutputKind::Search, command.script.as_slice()),
+            Self::Swarm(command) => (&command.output, OutputKind::Runs, command.file.as_slice()),
+            Self::Sweep(command) => (&command.output, OutputKind::Runs, [].as_slice()),
+            Self::Merge(command) => (&command.output, OutputKind::Runs, command.paths.as_slice()),
             _ => return Ok(None),
         };
-        let Some(file) = option.file() else { return Ok(None) };
-        output_file::protect_inputs(&file, &[inputs, plugin_files].concat())?;
-        Ok(Some(file))
+        option.file().map(|path| OutputFile::claim(path, kind, &[inputs, plugin_files].concat())).transpose()
     }
 
     fn execute(self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
@@ -207,7 +208,6 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|loaded| {
         command.expand_wildcards()?;
         let file = command.output_file(&files)?;
-        let keeps_old = matches!(&command, Command::Find(find) if !find.is_json);
         let execute = |out: &mut dyn Write| {
             let done = command.execute(&Context::new(registry).with_plugins(loaded, &files), plugins, out);
             if has_own_plugin {
@@ -219,7 +219,7 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
             plugins.failure().map_or(done, |failure| Err(CallError::Usage(failure)))
         };
         match file {
-            Some(file) => output_file::redirect(&file, keeps_old, out, execute),
+            Some(file) => file.redirect(out, execute),
             None => execute(out),
         }
     });

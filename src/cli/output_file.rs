@@ -1,15 +1,19 @@
-//! `--output FILE`, for the commands that print a file's contents. The `>` of Windows PowerShell re-encodes text.
+//! The one way in which a command writes a file that the user has named.
 //!
-//! The file is written when the command has ended. After an error it stays as it was, and the output so far is printed.
+//! It replaces only an empty file or [output of the same kind](OutputKind), never one of its inputs, and never a saved
+//! failure by a result that has none. A file is written whole, when the command has ended.
 
-use std::fs::{self, OpenOptions};
+use std::fs::{self, File, OpenOptions};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
+use super::files::{FILES_MAX, read_text};
 use super::output::{Escaping, print_error};
+use super::output_kind::OutputKind;
 use super::system::{cannot_write, ignore_terminal, is_same_file, portable, shown};
 use super::{CallError, Status};
 
+/// `--output FILE`, for the commands that print a file's contents. The `>` of Windows PowerShell re-encodes text.
 #[derive(clap::Args)]
 pub struct OutputOption {
     /// Write to this file instead of the standard output
@@ -19,48 +23,92 @@ pub struct OutputOption {
 
 impl OutputOption {
     /// The file, unless that is the standard output.
-    pub fn file(&self) -> Option<PathBuf> {
-        self.output.clone().filter(|path| path.as_os_str() != "-")
+    pub fn file(&self) -> Option<&Path> {
+        self.output.as_deref().filter(|path| path.as_os_str() != "-")
     }
 }
 
-/// Fails if writing `file` would destroy one of a command's inputs.
-pub fn protect_inputs(file: &Path, inputs: &[PathBuf]) -> Result<(), CallError> {
-    if file.is_file() && inputs.iter().any(|input| input.is_file() && is_same_file(input, file)) {
-        return Err(CallError::Usage(format!("{} is also an input. Name another file for the output.", shown(file))));
-    }
-    Ok(())
+/// A file that may be written.
+pub struct OutputFile {
+    path: PathBuf,
+    kind: OutputKind,
+    has_failure: bool,
 }
 
-/// Runs a command, and writes its output into `file`. What does not get there goes to `out`. If `keeps_old`,
-/// a command that fails has no result, and does not replace an earlier one.
-pub fn redirect(
-    file: &Path,
-    keeps_old: bool,
-    out: &mut dyn Write,
-    command: impl FnOnce(&mut dyn Write) -> Result<Status, CallError>,
-) -> Result<Status, CallError> {
-    let unwritable = |error| CallError::Usage(cannot_write(file, &error));
-    check_writable(file).map_err(unwritable)?;
-    ignore_terminal();
-    let mut bytes = Vec::new();
-    let done = command(&mut Escaping(&mut bytes));
-    if keeps_old
-        && matches!(done, Ok(Status::Failed))
-        && fs::metadata(file).is_ok_and(|it| it.is_file() && it.len() > 0)
-    {
-        out.write_all(&bytes)?;
-        print_error(&format!("Nothing was found, so {} stays as it was.", shown(file)));
-        return done;
+impl OutputFile {
+    /// Checks a file before the work begins. It changes nothing, because under WASI every lane gets here.
+    pub fn claim(path: &Path, kind: OutputKind, inputs: &[PathBuf]) -> Result<Self, CallError> {
+        Self::claim_for(path, kind, inputs, "")
     }
-    let done = done.and_then(|status| fs::write(file, &bytes).map(|()| status).map_err(unwritable));
-    if done.is_err() {
-        out.write_all(&bytes)?;
+
+    /// Writes a text that is already known. A file that has this very text loses nothing, whoever wrote it.
+    pub fn replace(path: &Path, kind: OutputKind, inputs: &[PathBuf], text: &str) -> Result<(), CallError> {
+        Self::claim_for(path, kind, inputs, text)?.write(text)
     }
-    done
+
+    fn claim_for(path: &Path, kind: OutputKind, inputs: &[PathBuf], text: &str) -> Result<Self, CallError> {
+        check_writable(path).map_err(|error| CallError::Usage(cannot_write(path, &error)))?;
+        let mut file = Self { path: path.to_owned(), kind, has_failure: false };
+        if !path.is_file() {
+            return Ok(file);
+        }
+        let name = shown(path);
+        if inputs.iter().any(|input| input.is_file() && is_same_file(input, path)) {
+            return Err(CallError::Usage(format!("{name} is also an input. Name another file for the output.")));
+        }
+        match read_text(path) {
+            Ok(old) if old.trim().is_empty() || old == text.replace("\r\n", "\n") => {}
+            Ok(old) if kind.describes(&old) => file.has_failure = kind.has_failure(&old),
+            _ => {
+                let what = kind.name();
+                return Err(CallError::Usage(format!(
+                    "{name} exists, and is not {what}. Name another file for the output, or delete this one."
+                )));
+            }
+        }
+        Ok(file)
+    }
+
+    pub fn write(&self, text: &str) -> Result<(), CallError> {
+        if self.would_lose_failure(text) {
+            return Err(CallError::Usage(format!(
+                "{} has a failure and this result has none, so it stays as it was. Name another file, or delete it.",
+                shown(&self.path)
+            )));
+        }
+        fs::write(&self.path, self.kind.signed(text))
+            .map_err(|error| CallError::Usage(cannot_write(&self.path, &error)))
+    }
+
+    fn would_lose_failure(&self, text: &str) -> bool {
+        self.has_failure && !self.kind.has_failure(text)
+    }
+
+    /// Runs a command, and writes its output into the file. What does not get there goes to `out`.
+    pub fn redirect(
+        &self,
+        out: &mut dyn Write,
+        command: impl FnOnce(&mut dyn Write) -> Result<Status, CallError>,
+    ) -> Result<Status, CallError> {
+        ignore_terminal();
+        let mut bytes = Vec::new();
+        let done = command(&mut Escaping(&mut bytes));
+        let text = String::from_utf8_lossy(&bytes);
+        // The status of `find` says already that there is no result.
+        if self.kind == OutputKind::Search && done.is_ok() && self.would_lose_failure(&text) {
+            out.write_all(&bytes)?;
+            print_error(&format!("Nothing was found, so {} stays as it was.", shown(&self.path)));
+            return done;
+        }
+        let done = done.and_then(|status| self.write(&text).map(|()| status));
+        if done.is_err() {
+            out.write_all(&bytes)?;
+        }
+        done
+    }
 }
 
-/// Finds the usual errors before a long search. It changes nothing, because under WASI every lane gets here.
+/// Finds the usual errors before a long search.
 fn check_writable(file: &Path) -> io::Result<()> {
     match fs::metadata(file) {
         Ok(found) if found.is_dir() => Err(io::Error::other("it is a folder")),
@@ -69,4 +117,19 @@ fn check_writable(file: &Path) -> io::Result<()> {
         // A device or a pipe may be opened only once.
         _ => Ok(()),
     }
+}
+
+/// Adds a script to a folder, under the first name that is free or has this script already. `name` gets a number from 1.
+pub fn add_to_folder(folder: &Path, name: impl Fn(usize) -> String, script: &str) -> io::Result<PathBuf> {
+    fs::create_dir_all(portable(folder))?;
+    for number in 1..=FILES_MAX {
+        let path = folder.join(name(number));
+        match File::create_new(&path) {
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
+            Err(_) if read_text(&path).is_ok_and(|old| old == script) => return Ok(path),
+            Err(_) => {}
+            Ok(mut file) => return file.write_all(script.as_bytes()).map(|()| path),
+        }
+    }
+    Err(ErrorKind::AlreadyExists.into())
 }

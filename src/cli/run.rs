@@ -1,16 +1,16 @@
 //! `run`: plays scenario files and reports whether each ends as it declares.
 
-use std::fs;
-use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::io::Write;
+use std::path::PathBuf;
 
 use consensus_lab_api::module::Transport;
 use consensus_lab_engine::lab::swarm::Tally;
 
 use super::files::{find_files, read_text};
 use super::output::fitted;
-use super::output_file::protect_inputs;
-use super::system::{cannot_write, shown};
+use super::output_file::OutputFile;
+use super::output_kind::OutputKind;
+use super::system::shown;
 use super::table_layout::Layout;
 use super::{CallError, Context, Plugins, Status, args, report, trace};
 
@@ -63,10 +63,7 @@ impl Run {
     pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         match (&self.itf, &self.paths[..]) {
             (None, _) => self.play_all(cx, plugins, out),
-            (Some(itf), [path]) => {
-                protect_inputs(itf, &self.paths)?;
-                trace::write_itf(cx, itf, path, self.seed, out)
-            }
+            (Some(itf), [path]) => trace::write_itf(cx, itf, path, self.seed, out),
             (Some(_), _) => Err(CallError::Usage("--itf takes exactly one scenario.".to_owned())),
         }
     }
@@ -80,15 +77,7 @@ impl Run {
                 return Err(CallError::Usage(format!("There is no .txt file in {}.", shown(path))));
             }
         }
-        if let Some(junit) = &self.junit {
-            protect_inputs(junit, &files)?;
-        }
-        let unwritable = |path: &Path, error: io::Error| CallError::Usage(cannot_write(path, &error));
-        let junit = self.junit.as_deref().map(|path| match fs::File::create(path) {
-            Ok(file) => Ok((path, file)),
-            Err(error) => Err(unwritable(path, error)),
-        });
-        let junit = junit.transpose()?;
+        let junit = self.junit.as_deref().map(|path| OutputFile::claim(path, OutputKind::JUnit, &files)).transpose()?;
         let mut reports = Vec::with_capacity(files.len());
         let mut tally = Tally::default();
         for path in &files {
@@ -111,8 +100,8 @@ impl Run {
             reports.push(report);
         }
         writeln!(out, "{}", if self.is_json { report::total_json(&tally) } else { tally.to_string() })?;
-        if let Some((path, mut file)) = junit {
-            file.write_all(report::junit(&reports).as_bytes()).map_err(|error| unwritable(path, error))?;
+        if let Some(file) = junit {
+            file.write(&report::junit(&reports))?;
         }
         Ok(reports.iter().map(|report| report.done).max().unwrap_or(Status::Passed))
     }

@@ -15,11 +15,11 @@ use consensus_lab_engine::scenario::{Diagnostic, provenance::mark};
 use consensus_lab_engine::session::{SEEDS, Sampled, Session};
 use serde::Serialize;
 
-use super::files::read_only_script;
-use super::output_file::OutputOption;
+use super::files::read_start_script;
+use super::output_file::{OutputOption, add_to_folder};
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::shard::Shard;
-use super::system::{Interrupt, cannot_write, portable, write_with_folders};
+use super::system::{Interrupt, cannot_write, portable};
 use super::{CallError, Context, Plugins, Status, args, explanation, lanes, stall};
 
 /// Unless a transport is named, a plug-in runs over sockets with this many seeds, and then with one in this many. Those
@@ -331,8 +331,11 @@ impl Swarm {
             writeln!(out, "{script}{}", explained.map(|it| explanation::text(&it, "# ")).unwrap_or_default())?;
         }
         if let Some(folder) = &self.save {
-            let path = folder.join(format!("{}-{seed}.txt", source.name));
-            write_with_folders(&path, script).map_err(|error| CallError::Usage(cannot_write(&path, &error)))?;
+            let name = |number| match number {
+                1 => format!("{}-{seed}.txt", source.name),
+                _ => format!("{}-{seed}-{number}.txt", source.name),
+            };
+            add_to_folder(folder, name, &script).map_err(|error| CallError::Usage(cannot_write(folder, &error)))?;
         }
         Ok(out.flush()?)
     }

@@ -1,8 +1,7 @@
 //! `trace` prints the tables of runs that other tools have recorded; `run --itf` writes a run for other tools.
 
 use std::fmt::Write as _;
-use std::fs;
-use std::io::{self, Write};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use consensus_lab_api::view::{Cell, Row, count_of};
@@ -11,7 +10,9 @@ use consensus_lab_trace::{BYTES_MAX, FileKind, STATES_MAX, UNTITLED, first_state
 
 use super::files::{advice, as_script, read_text, refused};
 use super::output::{fitted, write_styled};
-use super::system::{cannot_write, portable, shown};
+use super::output_file::OutputFile;
+use super::output_kind::OutputKind;
+use super::system::{portable, shown};
 use super::table_layout::{Candidate, Layout};
 use super::tables::{TABLES_MAX, name_width, state_table, text_width};
 use super::{CallError, Context, Status, saved_run};
@@ -34,6 +35,7 @@ pub fn write_itf(
     seed: Option<u64>,
     out: &mut dyn Write,
 ) -> Result<Status, CallError> {
+    let file = OutputFile::claim(itf, OutputKind::Itf, &[path.to_owned()])?;
     let text = read_text(path).map_err(|error| refused(path, &error))?;
     let script = match saved_run::parse(&text) {
         None => saved_run::exported_script(cx, &text).map_or_else(|| as_script(&text), Ok),
@@ -54,8 +56,7 @@ pub fn write_itf(
             return Ok(Status::Invalid);
         }
     };
-    let unwritable = |error: io::Error| CallError::Usage(cannot_write(itf, &error));
-    fs::write(itf, &text).map_err(unwritable)?;
+    file.write(&text)?;
     let states = text.lines().count().saturating_sub(4);
     if text.len() > BYTES_MAX || states > STATES_MAX {
         let megabytes = BYTES_MAX >> 20;

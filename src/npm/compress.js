@@ -1,9 +1,9 @@
 // `consensus-lab compress`: writes `.br` and `.gz` copies, for servers that serve precompressed files.
 
-import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { brotliCompress, constants, gzip } from 'node:zlib';
+import { brotliCompress, brotliDecompressSync, constants, gunzipSync, gzip } from 'node:zlib';
 import { UsageError } from './usage-error.js';
 
 const USAGE = `Usage: consensus-lab compress FOLDER
@@ -31,6 +31,30 @@ export async function compressFile(file) {
   writeFileSync(`${file}.gz`, zipped);
 }
 
+/** The most that a copy may unpack to. */
+const BYTES_MAX = 256 << 20;
+
+/** @param {string} copy @returns {Buffer | undefined} undefined if it is missing or invalid */
+function unpacked(copy) {
+  const unpack = copy.endsWith('.br') ? brotliDecompressSync : gunzipSync;
+  try {
+    return unpack(readFileSync(copy), { maxOutputLength: BYTES_MAX });
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * A `.br` or `.gz` beside the file whose contents would be lost. Copies of an earlier state of the file come as a pair.
+ * @param {string} file
+ */
+function foreignCopy(file) {
+  const copies = [`${file}.br`, `${file}.gz`].filter((copy) => existsSync(copy) && statSync(copy).size > 0);
+  const contents = copies.map(unpacked);
+  if (contents[0] && contents[1]?.equals(contents[0])) return undefined;
+  return copies.find((_, index) => !contents[index]?.equals(readFileSync(file)));
+}
+
 /** @param {string} folder @returns {string[]} without following links, which may lead out of the site */
 function filesIn(folder) {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
@@ -46,6 +70,9 @@ export async function compressFolder([folder, ...others], isHelp) {
   try {
     // Every file, because npm and some copying tools keep old modification times.
     const files = filesIn(folder).filter(isCompressible);
+    const foreign = files.map(foreignCopy).find((copy) => copy !== undefined);
+    if (foreign)
+      throw new UsageError(`${foreign} exists, and has other contents than its namesake. Move or delete it.`);
     for (const file of files) await compressFile(file);
     process.stdout.write(`Wrote .br and .gz copies of ${files.length} file${files.length === 1 ? '' : 's'}.\n`);
   } catch (error) {

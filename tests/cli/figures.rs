@@ -118,11 +118,11 @@ fn a_bad_plugin_is_reported_at_its_block() {
 
 #[test]
 fn only_a_correct_figure_replaces_the_output_file() {
-    let folder = folder("figure-output", &[("good.txt", GOOD), ("out.html", "old")]);
+    let folder = folder("figure-output", &[("good.txt", GOOD), ("out.html", "")]);
     let [script, file, lost] = ["good.txt", "out.html", "no/out"].map(|name| folder.join(name).display().to_string());
     let written = || fs::read_to_string(&file).expect("the file exists");
     assert_eq!(call(&["render", "--at", "9999", "--output", &file, &script]).status.code(), Some(1));
-    assert_eq!(written(), "old");
+    assert_eq!(written(), "");
     assert_eq!(out(&call(&["render", "--output", &file, &script])), "");
     assert_eq!(written(), out(&call(&["render", "--output", "-", &script])));
     assert_passes(&call(&["render", "--check", &file, &script]));

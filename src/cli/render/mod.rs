@@ -12,7 +12,6 @@ mod mdbook;
 mod plugin;
 pub(crate) mod switched;
 
-use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -21,9 +20,10 @@ use consensus_lab_engine::lab::Moment;
 use consensus_lab_engine::scenario::Diagnostic;
 
 use super::files::{as_script, composed, read_document, read_text, refused};
-use super::output_file::protect_inputs;
+use super::output_file::OutputFile;
+use super::output_kind::OutputKind;
 use super::report::print_warning;
-use super::system::{cannot_write, portable, shown};
+use super::system::{portable, shown};
 use super::{CallError, Context, Plugins, SEED, Status, args};
 use figure::{Figure, FigureError};
 use plugin::Protocols;
@@ -262,7 +262,9 @@ impl Render {
             self.write(cx, &drawn, out)?;
             return Ok(Status::Passed);
         };
-        let is_same = read_text(expected).is_ok_and(|found| found == drawn.replace("\r\n", "\n"));
+        let drawn = drawn.replace("\r\n", "\n");
+        let is_same =
+            read_text(expected).is_ok_and(|found| found == drawn || found == self.output_kind().signed(&drawn));
         if !is_same {
             crate::output::print_error(&format!(
                 "{} differs from the output for {name}: render it again.",
@@ -276,16 +278,12 @@ impl Render {
         let Some(file) = self.output.as_ref().filter(|file| file.as_os_str() != "-") else {
             return Ok(write!(out, "{drawn}")?);
         };
-        protect_inputs(file, &[cx.plugin_files.as_slice(), std::slice::from_ref(&self.path)].concat())?;
-        fs::write(file, drawn).map_err(|error| CallError::Usage(cannot_write(file, &error)))
+        let inputs = [cx.plugin_files.as_slice(), std::slice::from_ref(&self.path)].concat();
+        OutputFile::replace(file, self.output_kind(), &inputs, drawn)
     }
-}
 
-/// Prints the warnings about a script that starts after line `offset` of the file `name`. That may play the script, so
-/// it comes after [`draw`], which has to be the first to see a plug-in fail.
-fn warn(cx: &Context, name: &str, offset: usize, script: &str, seed: u64) {
-    for warning in cx.warnings(&composed(script), seed) {
-        print_warning(name, offset, warning);
+    fn output_kind(&self) -> OutputKind {
+        if self.has_blocks { OutputKind::Document } else { OutputKind::Figure }
     }
 }
 

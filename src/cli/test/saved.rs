@@ -1,8 +1,8 @@
 //! The folder of a plug-in's failures. Each is a script, and none is ever overwritten or deleted.
 
-use std::fs::{self, File};
-use std::io::{self, ErrorKind, Write};
-use std::path::{Path, PathBuf};
+use std::fs;
+use std::io::ErrorKind;
+use std::path::Path;
 
 use consensus_lab_api::view::count_of;
 use consensus_lab_engine::lab::Explanation;
@@ -12,9 +12,10 @@ use consensus_lab_engine::scenario::{Diagnostic, TEXT_BYTES_MAX, restore_failure
 use consensus_lab_engine::session::Verdict;
 
 use super::report::{Failure, Report, Saved};
-use crate::files::{FILES_MAX, find_files, read_script};
+use crate::files::{find_files, read_script};
 use crate::output::print_error;
-use crate::system::{cannot_write, portable, shown};
+use crate::output_file::add_to_folder;
+use crate::system::{cannot_write, shown};
 use crate::{CallError, Context, SEED, explanation};
 
 /// Adds each script's result to the report, and concludes it unless all hold.
@@ -117,24 +118,11 @@ fn explain(script: &str, Replay { scenario, .. }: &Replay) -> Option<Explanation
 
 /// Saves and explains a new failure. A folder that cannot be written gives only a warning.
 pub fn save(cx: &Context, folder: &Path, property: &str, script: String) -> Failure {
-    let written = write_new(folder, property, &script);
+    let name = property.replace(|c: char| !c.is_alphanumeric(), "_");
+    let written = add_to_folder(folder, |number| format!("{name}-{number}.txt"), &script);
     if let Err(error) = &written {
         print_error(&format!("warning: {} Name another folder with --failures.", cannot_write(folder, error)));
     }
     let explanation = replay(cx, &script).ok().and_then(|replay| explain(&script, &replay));
     Failure { file: written.ok().as_deref().map(shown), script, explanation }
-}
-
-/// Writes `PROPERTY-N.txt`, with the first number that is free.
-fn write_new(folder: &Path, property: &str, script: &str) -> io::Result<PathBuf> {
-    fs::create_dir_all(portable(folder))?;
-    let name = property.replace(|c: char| !c.is_alphanumeric(), "_");
-    for number in 1..=FILES_MAX {
-        let path = folder.join(format!("{name}-{number}.txt"));
-        match File::create_new(&path) {
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-            created => return created?.write_all(script.as_bytes()).map(|()| path),
-        }
-    }
-    Err(ErrorKind::AlreadyExists.into())
 }
