@@ -42,9 +42,17 @@ impl Linearizability {
             let (status, report) = match self.read(path) {
                 Ok(history) => {
                     let Linearization { judgement, order, .. } = history.linearize();
-                    good += usize::from(judgement == Judgement::Linearizable);
-                    bad += usize::from(matches!(judgement, Judgement::Broken(_)));
-                    let (status, mut report) = describe(&history, judgement);
+                    let (status, mut report) = match (history.doubt(judgement), judgement) {
+                        (Some(doubt), _) => (Status::Failed, format!("not judged. {doubt}")),
+                        (None, Judgement::Broken(event)) => {
+                            bad += 1;
+                            (Status::Failed, describe_violation(&history, event))
+                        }
+                        (None, _) => {
+                            good += 1;
+                            (Status::Passed, describe_pass(&history))
+                        }
+                    };
                     report.extend(history.warnings.iter().map(|why| format!("\n  warning: {why}")));
                     (status, if self.has_order { report + &write_order(&history, &order, status) } else { report })
                 }
@@ -118,28 +126,26 @@ fn write_order(history: &History, order: &[usize], status: Status) -> String {
     text
 }
 
-fn describe(history: &History, judgement: Judgement) -> (Status, String) {
-    match judgement {
-        Judgement::Linearizable => {
-            let failed = history.failed_len();
-            let count = history.calls.len() - failed;
-            let plural = if count == 1 { "" } else { "s" };
-            let note = if failed == 0 { String::new() } else { format!(" ({failed} more failed)") };
-            let warning = history.vacuity_warning().map(|why| format!("\n  warning: {why}")).unwrap_or_default();
-            (Status::Passed, format!("linearizable, {count} operation{plural}{note}{warning}"))
-        }
-        Judgement::Broken(event) => {
-            let event = &history.events[event];
-            let mut report = format!("not linearizable: no order explains the answer of line {}", event.line);
-            if let Ok(index) = event.call {
-                let call = &history.calls[index];
-                report += &format!("\n  process {}: {} returned {}", call.process, call.request(), call.response());
-            }
-            (Status::Failed, report)
-        }
-        Judgement::Unchecked(event) => (
-            Status::Failed,
-            format!("not judged: too many concurrent operations at line {}", history.events[event].line),
-        ),
+fn describe_pass(history: &History) -> String {
+    let failed = history.failed_len();
+    let count = history.calls.len() - failed;
+    let plural = if count == 1 { "" } else { "s" };
+    let note = if failed == 0 { String::new() } else { format!(" ({failed} more failed)") };
+    format!("linearizable, {count} operation{plural}{note}")
+}
+
+fn describe_violation(history: &History, event: usize) -> String {
+    let event = &history.events[event];
+    let mut report = format!("not linearizable: no order explains the answer of line {}", event.line);
+    if let Ok(index) = event.call {
+        let call = &history.calls[index];
+        report += &format!(
+            "
+  process {}: {} returned {}",
+            call.process,
+            call.request(),
+            call.response()
+        );
     }
+    report
 }

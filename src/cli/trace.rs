@@ -148,12 +148,16 @@ fn print(
     let mut verdict = String::new();
     let statuses = lab.frame(None).properties;
     for (property, status) in setup.properties.iter().zip(&statuses) {
-        let sign = if status.status == "broken" { "✗" } else { "✓" };
+        let sign = match status.status {
+            "broken" => "✗",
+            "unchecked" => "?",
+            _ => "✓",
+        };
         let _ = writeln!(verdict, "{}", format!("{sign} {}  {}", property.title, status.words).trim_end());
     }
     write!(out, "{}", fitted(&verdict))?;
-    let is_broken = statuses.iter().any(|status| status.status == "broken");
-    Ok(if is_broken { Status::Failed } else { Status::Passed })
+    let holds = statuses.iter().all(|status| status.status == "holds");
+    Ok(if holds { Status::Passed } else { Status::Failed })
 }
 
 /// A longer cell is printed in full only once.

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::error::{FormError, HISTORY_BYTES_MAX, shown};
-use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, STAMP_FIELDS, Stamp, Value, entries};
+use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, STAMP_FIELDS, Stamp, Value, entries, unfinished_line};
 
 /// A client history that was read from a file.
 #[derive(Clone, Debug)]
@@ -18,8 +18,21 @@ pub struct History {
     pub events: Vec<Event>,
     /// The initial value of every key, as EDN.
     pub(crate) initial: Arc<str>,
-    /// Signs that the file does not mean what was read, as sentences. They put either verdict in doubt.
+    /// What was assumed about the file, as sentences.
     pub warnings: Vec<String>,
+    /// Where the file's order contradicts its times.
+    pub(crate) disorder: Option<Disorder>,
+    /// The last line, if the file ends in the middle of it while an operation is open.
+    pub(crate) cut_line: Option<usize>,
+}
+
+/// A contradiction between the order of a file and a field that says when each entry was recorded.
+#[derive(Clone, Debug)]
+pub(crate) struct Disorder {
+    /// The first instance, as a sentence without a full stop.
+    pub example: String,
+    /// The history in the order of that field; `None` if that is no history.
+    pub sorted: Option<Box<History>>,
 }
 
 /// An entry of a history.
@@ -96,9 +109,38 @@ impl History {
         if text.len() > HISTORY_BYTES_MAX {
             return Err(FormError::TooLong);
         }
-        let entries = entries(text)?;
-        let has_tuples = has_tuples(&entries);
-        let mut history = Self { calls: Vec::new(), events: Vec::new(), initial: NIL.into(), warnings: Vec::new() };
+        let mut entries = entries(text)?;
+        let mut history = Self::of_entries(&entries)?;
+        let is_open = history.calls.iter().any(|call| call.completed.is_none());
+        history.cut_line = unfinished_line(text, &entries).filter(|_| is_open);
+        let mut events = history.events.iter();
+        entries.retain(|_| events.next().is_some_and(|event| event.call.is_ok()));
+        history.warnings.extend(missing_values(&entries)?);
+        if let Some((field, example)) = (0..STAMP_FIELDS.len()).find_map(|at| Some((at, disorder(&entries, at)?))) {
+            history.disorder = Some(Disorder { example, sorted: Self::sorted_by(entries, field).map(Box::new) });
+        }
+        Ok(history)
+    }
+
+    /// The history of these entries in the order of one of the [`STAMP_FIELDS`].
+    fn sorted_by(mut entries: Vec<Entry>, field: usize) -> Option<Self> {
+        if entries.iter().any(|entry| entry.stamps[field].is_none()) {
+            return None;
+        }
+        entries.sort_by_cached_key(|entry| entry.stamps[field].as_ref().map(Stamp::rank));
+        Self::of_entries(&entries).ok()
+    }
+
+    fn of_entries(entries: &[Entry]) -> Result<Self, FormError> {
+        let has_tuples = has_tuples(entries);
+        let mut history = Self {
+            calls: Vec::new(),
+            events: Vec::new(),
+            initial: NIL.into(),
+            warnings: Vec::new(),
+            disorder: None,
+            cut_line: None,
+        };
         let mut pending: BTreeMap<&str, usize> = BTreeMap::new();
         for (position, entry) in entries.iter().enumerate() {
             let Entry { line, ref process, kind, .. } = *entry;
@@ -134,10 +176,6 @@ impl History {
             return Err(history.events.first().map_or(FormError::Empty, |fault| FormError::invalid(fault.line, why)));
         }
         history.check_strings()?;
-        let of_clients = entries.iter().zip(&history.events).filter(|(_, event)| event.call.is_ok());
-        let of_clients: Vec<&Entry> = of_clients.map(|(entry, _)| entry).collect();
-        history.warnings.extend(missing_values(&of_clients)?);
-        history.warnings.extend((0..STAMP_FIELDS.len()).find_map(|field| disorder(&of_clients, field)));
         Ok(history)
     }
 
@@ -149,6 +187,9 @@ impl History {
         let value = Value::read(value)?.text;
         if self.has_appends() && !is_string(&value) {
             return Err("a history with :append needs a string");
+        }
+        if let Some(Disorder { sorted: Some(sorted), .. }) = &mut self.disorder {
+            sorted.initial = value.clone();
         }
         self.initial = value;
         Ok(())
@@ -213,8 +254,8 @@ fn mismatch(invocation: &Entry, completion: &Entry) -> FormError {
 }
 
 /// A warning if an argument or a result is absent. Some encoders omit `nil`, but that cannot explain all updates.
-fn missing_values(entries: &[&Entry]) -> Result<Option<String>, FormError> {
-    let needs_value = |entry: &&&Entry| entry.kind == if is_read(entry) { EntryKind::Ok } else { EntryKind::Invoke };
+fn missing_values(entries: &[Entry]) -> Result<Option<String>, FormError> {
+    let needs_value = |entry: &&Entry| entry.kind == if is_read(entry) { EntryKind::Ok } else { EntryKind::Invoke };
     let mut needing = entries.iter().filter(needs_value);
     let mut updates = needing.clone().filter(|entry| !is_read(entry));
     if let Some(first) = updates.clone().next()
@@ -226,20 +267,16 @@ fn missing_values(entries: &[&Entry]) -> Result<Option<String>, FormError> {
     Ok(first.map(|entry| format!("Line {} has no field “value”. Every missing value is read as nil.", entry.line)))
 }
 
-/// A warning if one of the [`STAMP_FIELDS`] contradicts the file on whether a completion precedes an invocation. No
+/// The first place where one of the [`STAMP_FIELDS`] contradicts the file on whether a completion precedes an invocation. No
 /// other order matters to the verdict.
-fn disorder(entries: &[&Entry], field: usize) -> Option<String> {
+fn disorder(entries: &[Entry], field: usize) -> Option<String> {
     // The latest invocation and the latest completion so far, with their lines.
     let mut latest: [Option<(&Stamp, usize)>; 2] = [None, None];
     for entry in entries.iter().filter(|entry| matches!(entry.kind, EntryKind::Invoke | EntryKind::Ok)) {
         let Some(stamp) = &entry.stamps[field] else { continue };
         let side = usize::from(entry.kind == EntryKind::Ok);
         if let Some((_, line)) = latest[1 - side].filter(|(other, _)| stamp < *other) {
-            return Some(format!(
-                "By its “{}”, line {} comes before line {line}. The verdict is for the order of the file: if that is \
-                 not the real-time order, sort the entries.",
-                STAMP_FIELDS[field], entry.line
-            ));
+            return Some(format!("By its “{}”, line {} comes before line {line}", STAMP_FIELDS[field], entry.line));
         }
         if latest[side].is_none_or(|(other, _)| other < stamp) {
             latest[side] = Some((stamp, entry.line));

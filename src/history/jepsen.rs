@@ -90,6 +90,15 @@ impl Stamp {
         let number = string.unwrap_or(value).trim_end_matches('N').parse().ok();
         number.map(Self::Number).or_else(|| Some(Self::Text(string?.trim_end_matches('Z').into())))
     }
+
+    /// A key that sorts as the stamp does.
+    pub fn rank(&self) -> (i64, Box<str>) {
+        match self {
+            // The bits of a negative number grow with its magnitude.
+            Self::Number(number) => (number.abs().to_bits() as i64 * if *number < 0.0 { -1 } else { 1 }, "".into()),
+            Self::Text(text) => (i64::MAX, text.clone()),
+        }
+    }
 }
 
 /// An invocation or a completion. The process and the function are as written, such as `3` and `:read`.
@@ -119,6 +128,15 @@ pub fn has_operations(text: &str) -> bool {
     let has = |keyword| text.match_indices(keyword).any(|(at, _)| starts_word(at));
     let is_script = || lines(text).any(|line| line.split_whitespace().next() == Some("protocol"));
     [":invoke", NEMESIS, ":process"].into_iter().any(has) && !is_script()
+}
+
+/// The last line of a log, if it has no line end and is no entry, although it begins like the line of the last entry.
+pub fn unfinished_line(text: &str, entries: &[Entry]) -> Option<usize> {
+    let last = text.rsplit(['\n', '\r']).next().filter(|line| !line.trim().is_empty())?;
+    let (number, entry) = (line_breaks(text) + 1, entries.last()?);
+    let first_sign = |line: &str| line.trim_start().chars().next().map(|c| if c.is_ascii_digit() { '0' } else { c });
+    let is_alike = lines(text).nth(entry.line - 1).is_some_and(|line| first_sign(line) == first_sign(last));
+    (entry.line < number && is_alike && !last.trim_end().ends_with('}')).then_some(number)
 }
 
 /// The number of line ends: LF, CRLF or CR.

@@ -4,10 +4,11 @@
 //! register. A read without a result says nothing either. Both are left out.
 
 use std::collections::BTreeMap;
+use std::mem::discriminant;
 use std::sync::Arc;
 
 use super::FormError;
-use super::calls::{Action, Call, History};
+use super::calls::{Action, Call, Disorder, History};
 use super::checker::Limits;
 use super::jepsen::{EntryKind, NIL};
 use super::model::{CasRegister, Invocation, Model, Response, TextInvocation, TextResponse, TextStore};
@@ -19,14 +20,19 @@ use super::recorded::{Judgement, Linearization, OFFLINE, Operation, linearize};
 const NARROW: Limits = Limits { steps_max: 256, steps_after_cut_max: 64, candidates_max: 16, ..OFFLINE };
 
 /// Checks a history in one of Jepsen's formats. Returns the verdict, whose position is a line, and the number of
-/// operations that did not fail.
+/// operations that did not fail. A history whose file is cut off, or whose verdict depends on the order that its times
+/// contradict, is unchecked at its last line.
 ///
 /// # Errors
 /// As [`History::read`].
 pub fn judge_text(text: &str) -> Result<(Judgement, usize), FormError> {
     let history = History::read(text)?;
     history.check_model()?;
-    let judgement = map_position(history.linearize().judgement, |event| history.events[event].line);
+    let mut judgement = history.linearize().judgement;
+    if !matches!(judgement, Judgement::Unchecked(_)) && history.ambiguity(judgement).is_some() {
+        judgement = Judgement::Unchecked(history.events.len() - 1);
+    }
+    let judgement = map_position(judgement, |event| history.events[event].line);
     Ok((judgement, history.calls.len() - history.failed_len()))
 }
 
@@ -52,8 +58,39 @@ impl History {
         self.calls.iter().filter(|call| call.outcome == EntryKind::Fail).count()
     }
 
-    /// Why it would mean little that this history is linearizable, as a sentence.
-    pub fn vacuity_warning(&self) -> Option<&'static str> {
+    /// Why the history is undecided, as sentences, given what [`linearize`](Self::linearize) has found. `None` if that
+    /// judgement stands.
+    pub fn doubt(&self, judgement: Judgement) -> Option<String> {
+        if let Judgement::Unchecked(event) = judgement {
+            return Some(format!("There are too many concurrent operations at line {}.", self.events[event].line));
+        }
+        let vacuity = self.vacuity().filter(|_| judgement == Judgement::Linearizable);
+        self.ambiguity(judgement).or(vacuity.map(str::to_owned))
+    }
+
+    /// Why the file may stand for a history with another judgement, as sentences.
+    fn ambiguity(&self, judgement: Judgement) -> Option<String> {
+        const ADVICE: &str = "Put the entries in real-time order, or remove that field.";
+        let is_linearizable = judgement == Judgement::Linearizable;
+        match &self.disorder {
+            Some(Disorder { example, sorted: None }) => {
+                Some(format!("{example}, but not all operations can be ordered by it. {ADVICE}"))
+            }
+            Some(Disorder { example, sorted: Some(sorted) })
+                if discriminant(&sorted.linearize().judgement) != discriminant(&judgement) =>
+            {
+                let found = if is_linearizable { "linearizable" } else { "not linearizable" };
+                Some(format!("{example}. The history is {found} only in the order of the file. {ADVICE}"))
+            }
+            _ => {
+                let line = self.cut_line.filter(|_| is_linearizable)?;
+                Some(format!("The file is cut off in line {line}, while an operation is open."))
+            }
+        }
+    }
+
+    /// Why it would mean nothing that this history is linearizable, as a sentence.
+    fn vacuity(&self) -> Option<&'static str> {
         let succeeded = || self.calls.iter().filter(|call| call.outcome == EntryKind::Ok);
         let mut updates = self.calls.iter().filter(|call| !matches!(call.action, Action::Read(_)));
         if succeeded().next().is_none() {

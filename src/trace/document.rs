@@ -28,6 +28,8 @@ pub struct Document {
     pub loop_action: Option<String>,
     /// How many more traces the file has.
     pub others: usize,
+    /// How many of those come before it.
+    pub index: usize,
     pub syntax: Syntax,
     pub notices: Vec<String>,
     /// The number that the tool gives to the first state.
@@ -110,7 +112,7 @@ impl<'t> Object<'t> {
     }
 }
 
-/// Indexes the trace in a text, or the first of a list of traces.
+/// Indexes the trace in a text, or the one with the worst status in a list of traces.
 pub fn read(text: &str) -> Result<Document, TraceError> {
     let mut reader = Reader::new(text);
     let document = if reader.peek().1 == Some(b'[') {
@@ -118,7 +120,7 @@ pub fn read(text: &str) -> Result<Document, TraceError> {
         let Some(first) = items.first() else { return Ok(Document::default()) };
         let first = Object::read(&mut Reader::starting_at(text, first.at))?;
         if first.get("vars").is_some() && (first.get("states").is_some() || first.get("counterexample").is_some()) {
-            Document { others: items.len() - 1, ..read_object(&first)? }
+            read_worst(text, &items)?
         } else {
             tlc::read_states(text, items)?
         }
@@ -127,6 +129,23 @@ pub fn read(text: &str) -> Result<Document, TraceError> {
     };
     reader.end()?;
     Ok(document)
+}
+
+/// The first trace that fails, or else the first without a status, or else the first.
+fn read_worst(text: &str, items: &[IndexedState]) -> Result<Document, TraceError> {
+    let severity = |document: &Document| match document.status {
+        Status::Ok => 0,
+        Status::Unknown => 1,
+        Status::Violation | Status::Failed => 2,
+    };
+    let mut worst = Document::default();
+    for (index, item) in items.iter().enumerate() {
+        let document = read_object(&Object::read(&mut Reader::starting_at(text, item.at))?)?;
+        if index == 0 || severity(&document) > severity(&worst) {
+            worst = Document { others: items.len() - 1, index, ..document };
+        }
+    }
+    Ok(worst)
 }
 
 fn read_object(object: &Object<'_>) -> Result<Document, TraceError> {

@@ -26,7 +26,7 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
     let mut table = Trace::new("Trace of etcd’s raft".to_owned(), about, columns.into(), Vec::new());
     table.moments.push(TraceState { sentence: "Nothing has happened yet.".to_owned(), ..TraceState::default() });
     let (mut log, mut checker) = (Log::default(), Checker::default());
-    table.notices = log_lines::read(text, &mut |text, json, line| {
+    let omissions = log_lines::read(text, &mut |text, json, line| {
         let mut row_of = |id: &str, at: usize| log.row_of(id, &mut table).map_err(|why| TraceError::at(text, at, why));
         let mut event = EtcdEvent::read(text, json, line, &mut row_of)?;
         event.follow(log.last.get(&event.node));
@@ -37,6 +37,8 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
     if table.moments.len() == 1 {
         return Err(TraceError::at(text, 0, NOT_A_TRACE));
     }
+    table.notices.extend(omissions.foreign);
+    table.doubt = omissions.damaged;
     checker.finish(&mut table);
     Ok(table)
 }

@@ -120,17 +120,9 @@ fn client_call(call: &Call) -> ClientCall {
 
 fn judge(history: &History, trace: &mut Trace) {
     let found = history.linearize();
+    trace.doubt = history.doubt(found.judgement);
     let violation = match found.judgement {
-        Judgement::Linearizable => {
-            trace.notices.extend(history.vacuity_warning().map(str::to_owned));
-            None
-        }
-        Judgement::Unchecked(event) => {
-            let line = history.events[event].line;
-            trace.notices.push(format!("Linearizability is undecided: too many concurrent operations at line {line}."));
-            return;
-        }
-        Judgement::Broken(event) => {
+        Judgement::Broken(event) if trace.doubt.is_none() => {
             let (line, moment) = (history.events[event].line, event + 1);
             trace.calls.iter_mut().for_each(|call| call.fits = call.answered_frame != Some(moment));
             let message = format!("Not linearizable: no order explains the answer of line {line}.");
@@ -138,8 +130,10 @@ fn judge(history: &History, trace: &mut Trace) {
             state.mark = "failure";
             Some(Violation { moment, message, cells: state.row.map(|row| (row, 1)).into_iter().collect() })
         }
+        _ => None,
     };
-    for (place, index) in (1..).zip(found.order) {
+    let is_ordered = !matches!(found.judgement, Judgement::Unchecked(_));
+    for (place, index) in (1..).zip(found.order).filter(|_| is_ordered) {
         trace.calls[index].place = Some(place);
     }
     let help = "Every operation appears to take effect at one instant between its invocation and its completion.";

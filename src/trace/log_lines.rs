@@ -1,7 +1,7 @@
 //! Finds the trace events of etcd's raft in an application's log.
 //!
 //! As in etcd's `tla/validate.sh`, text before a line's first brace is ignored, and so are lines without an event.
-//! Whatever is skipped is reported in a notice.
+//! Whatever is skipped is reported. An event that cannot be read leaves the invariants undecided.
 
 use super::TraceError;
 use super::json::{Json, Reader};
@@ -20,8 +20,16 @@ pub fn has_event(text: &str) -> bool {
     text.lines().filter_map(|line| line.split_once('{')).any(is_event)
 }
 
-/// Calls `each` for every event, and returns the notices.
-pub fn read(text: &str, each: EachEvent<'_>) -> Result<Vec<String>, TraceError> {
+/// What was not read, as sentences.
+pub struct Omissions {
+    /// The lines that have no event.
+    pub foreign: Option<String>,
+    /// Those that may have had one.
+    pub damaged: Option<String>,
+}
+
+/// Calls `each` for every event.
+pub fn read(text: &str, each: EachEvent<'_>) -> Result<Omissions, TraceError> {
     if !has_event(text) && is_reformatted(text) {
         return read_reformatted(text, each);
     }
@@ -38,9 +46,8 @@ pub fn read(text: &str, each: EachEvent<'_>) -> Result<Vec<String>, TraceError> 
             foreign.add(number);
         }
     }
-    let foreign = foreign.notice("without a trace event", "");
-    let damaged = damaged.notice("with an event that is cut off or invalid JSON", " This may affect the verdicts.");
-    Ok([foreign, damaged, cut_off].into_iter().flatten().collect())
+    let damaged = damaged.notice("with an event that is cut off or invalid JSON");
+    Ok(Omissions { foreign: foreign.notice("without a trace event"), damaged: damaged.or(cut_off) })
 }
 
 /// Whether a text is a log whose records span several lines, as after `jq .` or `jq -s .`.
@@ -60,7 +67,7 @@ fn records(text: &str) -> impl Iterator<Item = Result<Json<'_>, TraceError>> {
     })
 }
 
-fn read_reformatted(text: &str, each: EachEvent<'_>) -> Result<Vec<String>, TraceError> {
+fn read_reformatted(text: &str, each: EachEvent<'_>) -> Result<Omissions, TraceError> {
     let (mut foreign, mut counted, mut line) = (Skipped::default(), 0, 1);
     for record in records(text) {
         let record = record?;
@@ -71,7 +78,7 @@ fn read_reformatted(text: &str, each: EachEvent<'_>) -> Result<Vec<String>, Trac
             None => foreign.add(line),
         }
     }
-    Ok(foreign.notice("starting a record without a trace event", "").into_iter().collect())
+    Ok(Omissions { foreign: foreign.notice("starting a record without a trace event"), damaged: None })
 }
 
 /// Returns whether the line has an event, and whether it has invalid JSON. It can have both: a restarted program
@@ -120,12 +127,12 @@ impl Skipped {
         self.count += 1;
     }
 
-    fn notice(&self, why: &str, more: &str) -> Option<String> {
+    fn notice(&self, why: &str) -> Option<String> {
         let Self { count, first } = self;
         match count {
             0 => None,
-            1 => Some(format!("Skipped 1 line {why} (line {first}).{more}")),
-            _ => Some(format!("Skipped {count} lines {why} (the first is line {first}).{more}")),
+            1 => Some(format!("Skipped 1 line {why} (line {first}).")),
+            _ => Some(format!("Skipped {count} lines {why} (the first is line {first}).")),
         }
     }
 }

@@ -228,6 +228,7 @@ fn picks(state: &State<'_>) -> Vec<String> {
 
 /// The lab cannot evaluate a specification's properties, so it reports what the recording tool says.
 fn add_verdict(trace: &mut Trace, document: &Document) {
+    const HELP: &str = "What the tool that recorded the trace checked.";
     trace.notices.extend(document.notices.iter().cloned());
     if document.first_number > super::tlc::FIRST_NUMBER {
         trace.notices.push(format!("This is an excerpt: it begins at state {}.", document.first_number));
@@ -242,14 +243,24 @@ fn add_verdict(trace: &mut Trace, document: &Document) {
         });
     }
     if document.others > 0 {
-        trace.notices.push(format!("The file has {} traces. Only the first was read.", document.others + 1));
+        trace.notices.push(format!(
+            "The file has {} traces. This is number {}.",
+            document.others + 1,
+            document.index + 1
+        ));
     }
     let (title, message) = match document.status {
         Status::Ok => return,
         Status::Unknown => {
-            let notice = "This file does not say whether it is a counterexample: it has no known “status”. Apalache and \
-                          “quint verify” write none.";
-            return trace.notices.push(notice.to_owned());
+            let doubt = "This file does not say whether it is a counterexample: it has no known “status”. Apalache and \
+                         “quint verify” write none.";
+            trace.doubt = Some(doubt.to_owned());
+            return trace.properties.push(CheckedProperty {
+                id: "invariant",
+                title: "Invariant",
+                help: HELP,
+                violation: None,
+            });
         }
         Status::Violation if document.loops_to.is_some() => ("Property", "The tool reports this loop as a violation."),
         Status::Violation => ("Invariant", "The tool reports a violation in this state."),
@@ -259,12 +270,7 @@ fn add_verdict(trace: &mut Trace, document: &Document) {
     let moment = trace.moments.len() - 1;
     trace.moments[moment].mark = "failure";
     let violation = Some(Violation { moment, message: message.to_owned(), cells: Vec::new() });
-    trace.properties.push(CheckedProperty {
-        id: "invariant",
-        title,
-        help: "What the tool that recorded the trace checked.",
-        violation,
-    });
+    trace.properties.push(CheckedProperty { id: "invariant", title, help: HELP, violation });
 }
 
 fn title(document: &Document) -> String {

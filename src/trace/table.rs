@@ -23,6 +23,8 @@ pub struct Trace {
     pub envelopes: Vec<TraceEnvelope>,
     /// The properties that were checked.
     pub properties: Vec<CheckedProperty>,
+    /// Why those without a violation cannot be said to hold, as sentences.
+    pub doubt: Option<String>,
     /// The operations of a client history. Other traces have none.
     pub calls: Vec<ClientCall>,
     /// For each cell in row-major order, its values and the states at which they begin.

@@ -106,8 +106,8 @@ fn a_history_with_only_faults_is_refused_as_such() {
 }
 
 #[test]
-fn a_history_that_could_not_have_failed_gets_a_warning() {
-    for (write, read, warning) in [
+fn a_history_that_could_not_have_failed_is_undecided() {
+    for (write, read, why) in [
         (":fail", ":fail", "No operation succeeded"),
         (":info", ":info", "No operation succeeded"),
         (":ok", ":fail", "No read or compare-and-set succeeded"),
@@ -116,7 +116,7 @@ fn a_history_that_could_not_have_failed_gets_a_warning() {
         let text = format!("0 :invoke :write 1\n0 {write} :write 1\n1 :invoke :read nil\n1 {read} :read nil\n");
         for command in ["linearizability", "trace"] {
             let (status, report) = on_text(command, &text);
-            assert!(status == Some(0) && report.contains(warning), "{command} {text}: {report}");
+            assert!(status == Some(1) && report.contains(why), "{command} {text}: {report}");
         }
     }
 }
@@ -145,10 +145,10 @@ fn missing_values_and_contradicting_times_are_reported() {
     for (fields, status, part) in [
         (["input=1", "", "", "output=2"], 2, "write has the field “value”"),
         (["value=1", "", "", "output=1"], 1, "Line 4 has no field “value”"),
-        (["value=null", "", "", "value=null output=2"], 0, "Every write writes the initial value"),
-        (["value=1 time=30", "time=40", "time=9", "value=1 time=20"], 0, "“time”, line 3 comes before line 2"),
+        (["value=null", "", "", "value=null output=2"], 1, "Every write writes the initial value"),
+        (["value=1 time=30", "time=40", "time=9", "value=1 time=20"], 1, "“time”, line 3 comes before line 2"),
         (["value=1 index=0", "index=2", "index=1", "value=null index=3"], 1, "“index”, line 3 comes before line 2"),
-        (["value=1", "time=\"10:00:01.5Z\"", "time=\"10:00:01Z\"", "value=1"], 0, "line 3 comes before line 2"),
+        (["value=1", "time=\"10:00:01.5Z\"", "time=\"10:00:01Z\"", "value=1"], 1, "line 3 comes before line 2"),
         (["value=1", "value=2", "", "value=1"], 2, "completes :write 2, but it invoked :write 1 in line 1"),
     ] {
         for text in with_fields(fields) {
@@ -159,6 +159,6 @@ fn missing_values_and_contradicting_times_are_reported() {
         }
     }
     for text in with_fields(["value=1 time=9", "time=10", "time=10", "value=null time=11"]) {
-        assert!(!on_text("linearizability", &text).1.contains("warning"), "{text}");
+        assert!(!on_text("linearizability", &text).1.contains("comes before"), "{text}");
     }
 }

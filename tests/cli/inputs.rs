@@ -43,7 +43,7 @@ fn histories_get_their_verdicts() {
 
 #[test]
 fn a_register_can_start_with_a_value() {
-    let history = "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t0\n";
+    let history = "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t0\n0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n";
     let status = |args: &[&str]| call_with(args, history).status.code();
     assert_eq!(
         (status(&["linearizability", "-"]), status(&["linearizability", "--initial", "0", "-"])),

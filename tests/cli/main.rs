@@ -30,6 +30,7 @@ mod system_model;
 mod test_command;
 mod tlc;
 mod traces;
+mod undecided;
 mod verdicts;
 mod walks;
 mod wildcards;
@@ -639,7 +640,7 @@ fn the_shards_of_a_sweep_merge_into_one_report() {
 #[test]
 fn a_trace_of_another_tool_is_printed_state_by_state() {
     let output = call(&["trace", "tests/data/traces/token-lock.itf.json"]);
-    assert_eq!(output.status.code(), Some(0));
+    assert_eq!(output.status.code(), Some(1), "it has no status");
     let text = out(&output);
     assert!(text.starts_with("Trace of TokenLock.tla\n"), "{text}");
     assert!(text.contains("jobs of queue becomes lint_OF_JOB test_OF_JOB;"), "{text}");

@@ -52,7 +52,7 @@ fn the_text_output_of_tlc_is_a_trace() {
 
 #[test]
 fn a_trace_is_read_from_a_markdown_fence() {
-    let itf = r##"{"#meta": {}, "vars": ["n"], "states": [{"n": 1}, {"n": 2}]}"##;
+    let itf = r##"{"#meta": {"status": "ok"}, "vars": ["n"], "states": [{"n": 1}, {"n": 2}]}"##;
     let (status, text) = on_file(&["trace"], "issue.md", format!("It fails here:\n\n```json\n{itf}\n```\n"));
     assert!(status == Some(0) && text.contains("n becomes 2"), "{text}");
 }

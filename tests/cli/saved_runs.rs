@@ -54,7 +54,11 @@ fn the_saved_runs_of_every_release_play_as_they_were_saved() {
     for file in files {
         let shows = serde_json::from_str::<Value>(&read(file.with_extension("json"))).expect("JSON")["shows"].take();
         if shows["protocol"] == "trace" {
-            assert_eq!(call(&["trace", "-"], &read(&file)).0, Some(0));
+            let (status, tables) = call(&["trace", "-"], &read(&file));
+            assert!(
+                status == Some(1) && tables.contains("state 1") && tables.contains("no known “status”"),
+                "{tables}"
+            );
             assert!(call(&["run", "-"], &read(&file)).1.contains("open it with “consensus-lab trace”"));
             continue;
         }

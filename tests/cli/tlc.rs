@@ -160,7 +160,7 @@ fn comments_before_a_trace_are_skipped() {
     for text in [r#"[{"n": 0}, {"n": 1}]"#, "<<([n |-> 0]), ([n |-> 1])>>"] {
         for start in ["// a\n# b\n", "/* a\nb */ ", "\\* a\n(* b *)\n", "See:\n```\n// a\n"] {
             let (status, report) = trace(&format!("{start}{text}"));
-            assert!(status == Some(0) && report.contains("0 → 1"), "{start}: {report}");
+            assert!(status == Some(1) && report.contains("0 → 1"), "{start}: {report}");
         }
     }
 }

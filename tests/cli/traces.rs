@@ -17,12 +17,18 @@ fn correct_etcd_runs_pass_and_skipped_lines_are_reported() {
         ("prefixed.log", None),
         ("text-between.ndjson", Some("Skipped 1 line without a trace event (line 2).")),
         ("other-event.ndjson", Some("Skipped 1 line without a trace event (line 2).")),
-        ("cut-off.ndjson", Some("The last line (3) is cut off, and was skipped.")),
     ] {
         let (status, text) = trace(&format!("etcd-{case}"));
         assert_eq!((status, text.matches("\n✓ ").count()), (Some(0), 6), "{case}: {text}");
         assert_eq!(text.lines().nth(2).filter(|line| !line.starts_with("state 0")), notice, "{case}");
     }
+}
+
+#[test]
+fn a_log_with_a_cut_event_is_undecided() {
+    let (status, text) = trace("etcd-cut-off.ndjson");
+    assert_eq!((status, text.matches("\n? ").count()), (Some(1), 6), "{text}");
+    assert!(text.contains("The last line (3) is cut off") && !text.contains('✓'), "{text}");
 }
 
 #[test]
@@ -34,12 +40,12 @@ fn itf_and_tlc_files_show_what_they_contain() {
             &["state 2  failure\nThe tool reports", "The next step is not possible.", "✗ Test"][..],
         ),
         ("tlc-dump.json", 1, &["Elect.", "\n  a  follower → leader  0 → 1\n  b  follower ", "✗ Invariant"]),
-        ("itf-records-as-nodes.itf.json", 0, &["\n  a  follower → leader  0 → 1\n  b  follower "]),
-        ("itf-apalache-counterexample.itf.json", 0, &["does not say whether it is a counterexample"]),
-        ("itf-action-long.itf.json", 0, &["\nMichel is elected for term 2 with the votes of Jean and Michel.\n"]),
-        ("itf-long-cell.itf.json", 0, &["log gains ", "characters unchanged]"]),
-        ("itf-unit.itf.json", 0, &["Follower → Leader\n", "Red=0 → Red=1"]),
-        ("itf-formula.itf.json", 0, &["itf-formula.itf.json\n", "→ one\\ntwo\n"]),
+        ("itf-records-as-nodes.itf.json", 1, &["\n  a  follower → leader  0 → 1\n  b  follower "]),
+        ("itf-apalache-counterexample.itf.json", 1, &["does not say whether it is a counterexample"]),
+        ("itf-action-long.itf.json", 1, &["\nMichel is elected for term 2 with the votes of Jean and Michel.\n"]),
+        ("itf-long-cell.itf.json", 1, &["log gains ", "characters unchanged]"]),
+        ("itf-unit.itf.json", 1, &["Follower → Leader\n", "Red=0 → Red=1"]),
+        ("itf-formula.itf.json", 1, &["itf-formula.itf.json\n", "→ one\\ntwo\n"]),
     ] {
         let (status, text) = trace(case);
         assert_eq!(status, Some(expected_status), "{case}: {text}");
@@ -53,7 +59,7 @@ fn the_change_at_the_end_of_a_long_cell_is_printed() {
     let json: serde_json::Value = serde_json::from_str(&file).expect("it is JSON");
     let new = json["states"][1]["log"].as_array().and_then(|log| log.last()?.as_str()).expect("it has a last entry");
     let (_, text) = trace("itf-long-cell.itf.json");
-    assert!(text.trim_end().lines().last().is_some_and(|row| row.ends_with(new)), "{text}");
+    assert!(text.lines().rfind(|row| row.starts_with("  ")).is_some_and(|row| row.ends_with(new)), "{text}");
 }
 
 /// Exports a script as ITF, and returns the file.

@@ -102,7 +102,7 @@ impl TraceLab {
         let mut arrivals = vec![0; trace.moments.len()];
         trace.envelopes.iter().filter_map(|envelope| envelope.arrived).for_each(|at| arrivals[at] += 1);
         (1..arrivals.len()).for_each(|at| arrivals[at] += arrivals[at - 1]);
-        let notices = trace.notices.clone();
+        let notices = trace.notices.iter().chain(&trace.doubt).cloned().collect();
         Self {
             trace,
             text: text.to_owned(),
@@ -288,12 +288,12 @@ impl Lab for TraceLab {
         let rows: Vec<Row> = (0..self.trace.rows.len()).map(|row| self.row(row, at, since)).collect();
         let status = |property: &CheckedProperty| {
             let breach = property.violation.as_ref().filter(|breach| breach.moment <= at);
-            PropertyResult {
-                id: property.id,
-                status: if breach.is_some() { "broken" } else { "holds" },
-                words: breach.map(|breach| breach.message.clone()).unwrap_or_default(),
-                frame: breach.map(|breach| breach.moment),
-            }
+            let (status, words) = match (breach, &self.trace.doubt) {
+                (Some(breach), _) => ("broken", breach.message.clone()),
+                (None, Some(_)) => ("unchecked", "Undecided.".to_owned()),
+                (None, None) => ("holds", String::new()),
+            };
+            PropertyResult { id: property.id, status, words, frame: breach.map(|breach| breach.moment) }
         };
         let StoryLine { time_ms, sentence, reasons, mark, .. } = self.story_line(at);
         let texts = rows.iter().flat_map(|row| row.cells.iter().map(|cell| &cell.text));

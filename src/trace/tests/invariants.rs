@@ -101,7 +101,7 @@ fn an_event_after_a_cut_off_one_on_the_same_line_is_read() {
     let lines: Vec<&str> = ETCD.lines().take(4).collect();
     let trace = read(&format!("{}\n{}{}\n{}", lines[0], &lines[1][..90], lines[3], lines[2])).expect("it is a log");
     assert_eq!(trace.moments.len(), 4);
-    assert!(trace.notices[0].contains("cut off or invalid JSON (line 2)"), "{:?}", trace.notices);
+    assert!(trace.doubt.expect("an event is missing").contains("cut off or invalid JSON (line 2)"));
 }
 
 #[test]

@@ -55,22 +55,30 @@ export const KNOSSOS_HISTORIES = [
 export const RAFT_LOG = 'traces/etcd-raft-example.ndjson';
 
 /**
- * `spec` is the specification that the trace names as its source; `isViolation` is the status that its tool gave it.
- * @type {{file: string, states: number, spec?: string, isViolation?: boolean, origin?: string}[]}
+ * `spec` is the specification that the trace names as its source; `isViolation` is the status that its tool gave it,
+ * unless it `lacksStatus`.
+ * @type {{file: string, states: number, spec?: string, isViolation?: boolean, lacksStatus?: boolean, origin?: string}[]}
  */
 export const ITF_TRACES = [
   { file: 'traces/itf/DecideNonProposerTest0.itf.json', states: 36, spec: 'consensus.qnt' },
-  { file: 'traces/itf/MissionariesAndCannibals.itf.json', states: 6, spec: 'MC_MissionariesAndCannibalsTyped.tla' },
+  {
+    file: 'traces/itf/MissionariesAndCannibals.itf.json',
+    states: 6,
+    lacksStatus: true,
+    spec: 'MC_MissionariesAndCannibalsTyped.tla',
+  },
   { file: 'traces/itf/SumTypes0.itf.json', states: 3, spec: 'SumTypes.qnt' },
-  { file: 'traces/itf/TestInsufficientSuccess9.itf.json', states: 5 },
+  { file: 'traces/itf/TestInsufficientSuccess9.itf.json', states: 5, lacksStatus: true },
   {
     file: 'traces/public/atomkraft-cosmos-sample11.itf.json',
     states: 3,
+    lacksStatus: true,
     origin: 'informalsystems/atomkraft-cosmos@9017177859:traces/authz/ExecuteWithoutGrants/sample11.itf.json',
   },
   {
     file: 'traces/public/atomkraft-example1.itf.json',
     states: 11,
+    lacksStatus: true,
     origin: 'informalsystems/atomkraft@8f7014f323:examples/cosmwasm/counter/traces/example1.itf.json',
   },
   {
@@ -90,12 +98,14 @@ export const ITF_TRACES = [
   {
     file: 'traces/public/modelator-IBCTransferTimeoutPacketInv_counterexample1.itf.json',
     states: 5,
+    lacksStatus: true,
     origin:
       'informalsystems/modelator@c2e1f895a7:tests/traces/itf/IBCTransferTimeoutPacketInv_counterexample1.itf.json',
   },
   {
     file: 'traces/public/modelator-TupleAndBigint.itf.json',
     states: 5,
+    lacksStatus: true,
     origin: 'informalsystems/modelator@c2e1f895a7:tests/traces/itf/TupleAndBigint.itf.json',
   },
   {
@@ -113,6 +123,7 @@ export const ITF_TRACES = [
   {
     file: 'traces/public/quint-sandbox-addErrorOnBitlen.itf.json',
     states: 2,
+    lacksStatus: true,
     origin: 'informalsystems/quint-sandbox@fee81a6642:decimal/test-inputs-v0.46.4/addErrorOnBitlen.itf.json',
   },
   {

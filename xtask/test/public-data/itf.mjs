@@ -24,14 +24,15 @@ const CONTENTS = {
  * @returns {import('../public-data.mjs').Check[]}
  */
 export function itfChecks({ cli, read }) {
-  return ITF_TRACES.map(({ file, states, spec, isViolation }) => ({
+  return ITF_TRACES.map(({ file, states, spec, isViolation, lacksStatus }) => ({
     name: file,
     run() {
       const { status, output } = cli('trace', read(file));
       assert.equal(output.split('\n', 1)[0], spec ? `Trace of ${spec}` : 'A trace');
       const last = output.match(/^state \d+.*/gm)?.at(-1);
       assert.equal(last?.trim(), `state ${states - 1}${isViolation ? '  failure' : ''}`);
-      assert.equal(status, isViolation ? 1 : 0);
+      assert.equal(status, isViolation || lacksStatus ? 1 : 0);
+      assert.equal(output.includes('Undecided.'), Boolean(lacksStatus));
       for (const pattern of CONTENTS[file] ?? []) assert.ok(pattern.test(output), `no match for ${pattern}`);
     },
   }));
