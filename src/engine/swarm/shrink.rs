@@ -63,7 +63,8 @@ impl Shrinker<'_> {
             let Some((written_out, _)) = replay(registry, &self.schedule) else { break };
             self.attempt(written_out);
             remove_lines(&self.schedule.lines.clone(), TRIES_MAX, &mut |lines| {
-                self.attempt(Schedule { lines: lines.to_vec(), ..self.schedule.clone() })
+                self.keeps_expected_nodes(lines)
+                    && self.attempt(Schedule { lines: lines.to_vec(), ..self.schedule.clone() })
             });
             self.truncate(registry);
         }
@@ -71,6 +72,15 @@ impl Shrinker<'_> {
             self.fails(without_impossible_lines);
         }
         self
+    }
+
+    /// Whether these lines still start each node that the expectation names. Without that node it would fail in any run.
+    fn keeps_expected_nodes(&self, lines: &[Line]) -> bool {
+        let is_named = |name| self.violation.expected.split([' ', ':']).any(|word| word == name);
+        self.schedule.lines.iter().all(|line| {
+            let spawned = line.words.strip_prefix("spawn ").and_then(|rest| rest.split(' ').next());
+            !spawned.is_some_and(is_named) || lines.iter().any(|kept| kept.words == line.words)
+        })
     }
 
     /// Adopts a script if it fails in the same way.
