@@ -19,7 +19,7 @@
 //! # Ok::<(), consensus_lab::scenario::Diagnostic>(())
 //! ```
 
-pub use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure, read_with};
+pub use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure, read_checked as read_with};
 
 use crate::protocol::registry;
 

@@ -76,8 +76,17 @@ impl Context {
         scenario::read_asked_with(&self.registry, script, budgets)
     }
 
+    /// The errors and warnings that need no run.
     pub fn diagnose(&self, script: &str, transport: Option<Transport>) -> Vec<Diagnostic> {
         scenario::diagnose_with(&self.registry, script, transport)
+    }
+
+    /// Refuses the script of a search if a line cannot mean what it says. The search reports any other error.
+    pub fn check_lines(&self, script: &str) -> Result<(), Diagnostic> {
+        if is_stored(script) || self.read(script, None).is_err() {
+            return Ok(());
+        }
+        scenario::read_checked(&self.registry, script, None).map(drop)
     }
 
     pub fn lint(&self, script: &str) -> Result<Vec<Diagnostic>, Diagnostic> {
@@ -87,15 +96,22 @@ impl Context {
         Ok(redundant)
     }
 
-    /// The warnings about a script's text and its tables, in line order. `seed` applies if the script has none.
-    pub fn warnings(&self, script: &str, seed: u64) -> Vec<Diagnostic> {
-        let mut warnings = self.diagnose(script, None);
-        warnings.retain(|diagnostic| diagnostic.is_warning);
-        if let Ok(scenario) = self.read(script, None) {
-            warnings.extend(lab::table_warnings(&scenario, scenario.seed.unwrap_or(seed)));
+    /// The errors and warnings about a script that can be parsed, also those that need its run, in line order. `seed`
+    /// applies if the script has none.
+    pub fn findings(&self, script: &str, seed: u64) -> Vec<Diagnostic> {
+        let mut found = self.findings_as_written(script, seed);
+        if is_stored(script) {
+            as_notices(&mut found);
         }
-        warnings.sort_by_key(|warning| warning.line);
-        warnings
+        found
+    }
+
+    /// As [`findings`](Self::findings), with no regard for where the script comes from.
+    pub fn findings_as_written(&self, script: &str, seed: u64) -> Vec<Diagnostic> {
+        let Ok(scenario) = self.read(script, None) else { return Vec::new() };
+        let mut found = self.diagnose(script, None);
+        add_findings_of_run(&scenario, script, scenario.seed.unwrap_or(seed), &mut found);
+        found
     }
 
     pub fn open(&self, script: &str, seed: Option<&str>) -> Result<Box<dyn Lab>, Diagnostic> {
@@ -107,5 +123,26 @@ impl Context {
         let scenario = self.read(script, None)?;
         let seed = seed.or(scenario.seed).unwrap_or(SEED);
         itf::scenario_to_itf(scenario, script, seed, None)
+    }
+}
+
+/// Adds the lines that the run shows not to mean what they say, and sorts all by line.
+pub fn add_findings_of_run(scenario: &Scenario, script: &str, seed: u64, found: &mut Vec<Diagnostic>) {
+    let mut unmatched = scenario::unmatched_values(scenario, script, seed);
+    unmatched.retain(|error| found.iter().all(|other| other.line != error.line));
+    found.append(&mut unmatched);
+    found.append(&mut lab::misplaced_tables(scenario, seed));
+    found.sort_by_key(|finding| finding.line);
+}
+
+/// Whether the lab has written the script itself, as a saved failure or a recording.
+pub fn is_stored(script: &str) -> bool {
+    scenario::provenance::is_found(&scenario::restore_failure(script)) || scenario::is_recording(script)
+}
+
+/// Stored data still opens, so what would be an error in a script is a warning there.
+pub fn as_notices(found: &mut [Diagnostic]) {
+    for finding in found {
+        finding.is_warning = true;
     }
 }

@@ -11,8 +11,8 @@ use consensus_lab_trace::FileKind;
 use unicode_normalization::UnicodeNormalization;
 use walkdir::{DirEntry, WalkDir};
 
-use super::CallError;
 use super::system::{cannot_read, reason, shown};
+use super::{CallError, Context};
 
 /// The path that stands for the standard input.
 const STDIN: &str = "-";
@@ -56,9 +56,10 @@ pub fn read_file(path: &Path) -> Result<String, CallError> {
     read_text(path).map(|text| composed(&text)).map_err(|error| refused(path, &error))
 }
 
-/// Reads the only input of a command with [`read_script`].
-pub fn read_only_script(path: &Path) -> Result<String, CallError> {
-    read_script(path).map_err(|error| refused(path, &error))
+/// Reads the script from which a search starts.
+pub fn read_start_script(cx: &Context, path: &Path) -> Result<String, CallError> {
+    let script = read_script(path).and_then(|script| cx.check_lines(&script).map(|()| script));
+    script.map_err(|error| refused(path, &error))
 }
 
 /// The error that ends a command whose only input cannot be read.

@@ -11,7 +11,7 @@ use consensus_lab_engine::scenario::Diagnostic;
 use consensus_lab_engine::session::{self, Conclusion, Session, Verdict};
 use serde::Serialize;
 
-use super::files::{find_files, read_only_script, read_script};
+use super::files::{find_files, read_script, read_start_script};
 use super::output_file::OutputOption;
 use super::plugins::TrustOption;
 use super::report::{JSON_VERSION, label, to_json, total_json};
@@ -80,7 +80,7 @@ impl Check {
 fn find(cx: &Context, find: &Find, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
     let mut config = find.options.config();
     match &find.script {
-        Some(path) => config.script = read_only_script(path)?,
+        Some(path) => config.script = read_start_script(cx, path)?,
         None if config.protocol.is_empty() => {
             return Err(CallError::Usage("Expected --protocol NAME or a script.".to_owned()));
         }
@@ -253,6 +253,7 @@ fn check_one(
     supervisor: &Supervisor,
 ) -> Result<Checked, Diagnostic> {
     let (scenario, config) = cx.read_asked(text, &Budget::ALL.map(Budget::word))?;
+    cx.check_lines(text)?;
     let nothing = "The script has no “check” line. Add one like: check property ID timers 3";
     let lines = config.ok_or_else(|| Diagnostic::plain(nothing))?;
     let mut session = Session::check(&scenario, scenario.seed.unwrap_or(SEED), lines)?;

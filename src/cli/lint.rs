@@ -31,10 +31,13 @@ impl Lint {
         let mut lines = 0;
         for path in &files {
             let text = read_script(path);
-            for warning in text.iter().flat_map(|text| cx.warnings(text, SEED)) {
+            let findings = text.iter().flat_map(|text| cx.findings(text, SEED));
+            let (warnings, errors): (Vec<_>, Vec<_>) = findings.partition(|finding| finding.is_warning);
+            for warning in warnings {
                 print_warning(&shown(path), 0, warning);
             }
             let (diagnostics, of) = match text.and_then(|text| cx.lint(&text)) {
+                _ if !errors.is_empty() => (errors, Status::Invalid),
                 Ok(diagnostics) if diagnostics.is_empty() => continue,
                 Ok(diagnostics) => (diagnostics, Status::Failed),
                 Err(error) => (vec![error], Status::Invalid),

@@ -8,6 +8,7 @@ pub use consensus_lab_host::to_json;
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde::Serialize;
 
+use super::context::{add_findings_of_run, as_notices, is_stored};
 use super::files::as_script;
 use super::output::{fitted, one_line, write_styled};
 use super::render::switched;
@@ -18,10 +19,10 @@ use super::{Context, NAME, SEED, Status, explanation, tables};
 use consensus_lab_api::erased::Erased;
 use consensus_lab_api::view::Outcome;
 use consensus_lab_engine::lab::{Explanation, swarm};
-use consensus_lab_engine::lab::{check_stories, table_warnings, written_tables};
+use consensus_lab_engine::lab::{check_stories, written_tables};
 use consensus_lab_engine::scenario::{
-    Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, restore_failure,
-    saved_failure, unmatched_values, without_impossible_actions,
+    Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, restore_failure,
+    saved_failure, without_impossible_actions,
 };
 
 /// The version of the JSON format. Adding a field keeps it; changing or removing one increments it.
@@ -54,12 +55,9 @@ struct Played {
 }
 
 impl Played {
-    /// A warning for each violation that a result with a tick would hide.
+    /// A warning for each missed deadline that a result with a tick would hide. An invariant would fail the script.
     fn unasserted_violations(&self) -> Vec<String> {
         let Self { scenario, measured, remarks, .. } = self;
-        let is_unasserted = |violated: &&Violated| {
-            !scenario.expectations.iter().any(|line| line.is_negated && line.claim == Claim::Property(violated.index))
-        };
         let holds = |outcome: &Outcome| outcome.status != "broken";
         let (run, violated) = match &measured.with_fix {
             None if holds(&measured.given) => ("The run", &remarks.violated),
@@ -72,24 +70,30 @@ impl Played {
                 one_line(message)
             )
         };
-        violated.iter().filter(is_unasserted).map(warning).collect()
+        violated.iter().filter(|it| !it.is_safety && !it.is_declared(scenario)).map(warning).collect()
     }
 }
 
 /// Plays one file: a script, a saved run or an ITF export.
 pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     match saved_run::parse(text).map(|saved| saved?.replay(cx)) {
-        None => match saved_run::exported_script(cx, text).map_or_else(|| as_script(text), Ok) {
-            Ok(script) => play_script(cx, run, path, &script),
-            Err(error) => Report::refused(path, error),
+        None => match (saved_run::exported_script(cx, text), as_script(text)) {
+            (Some(script), _) => play_script(cx, run, path, &script, true),
+            (None, Ok(script)) => play_script(cx, run, path, &script, is_stored(&script)),
+            (None, Err(error)) => Report::refused(path, error),
         },
         Some(Ok(Replayed { script, summary, warnings })) => {
             let warning = |message| Diagnostic { is_warning: true, ..Diagnostic::plain(message) };
-            let others = warnings.into_iter().map(warning).collect();
-            let mut report = Report { others, ..play_script(cx, run, path, &script) };
-            if let Ok(Played { scenario, measured, .. }) = &mut report.outcome {
+            let mut report = play_script(cx, run, path, &script, true);
+            // Mere warnings about its script are of no use, since a saved run is not edited.
+            let mut misread = cx.findings_as_written(&script, SEED);
+            misread.retain(|finding| !finding.is_warning);
+            as_notices(&mut misread);
+            report.others = warnings.into_iter().map(warning).chain(misread).collect();
+            if let Ok(Played { scenario, measured, remarks, .. }) = &mut report.outcome {
                 // A user who crashes nodes by hand does not claim that the scenario's expectations still hold.
-                if scenario.verdict.is_none() && run.rules.is_none() && !measured.is_as_declared {
+                let is_safe = remarks.violated.iter().all(|it| !it.is_safety || it.is_declared(scenario));
+                if scenario.verdict.is_none() && run.rules.is_none() && !measured.is_as_declared && is_safe {
                     report.done = Status::Passed;
                     measured.message = measured.given.words.clone();
                 }
@@ -104,12 +108,13 @@ pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     }
 }
 
-fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
+/// If it `is_stored`, lines that cannot mean what they say get a warning in place of an error.
+fn play_script(cx: &Context, run: &Run, path: &Path, text: &str, is_stored: bool) -> Report {
     let mut skipped = Vec::new();
     let mut has_own_tables = false;
     // With another seed or transport, an impossible line says nothing about the code.
     let is_as_written = run.seed.is_none() && run.transport.is_none();
-    let outcome = prepare(cx, run, text).and_then(|(mut scenario, seed, seed_label)| {
+    let mut outcome = prepare(cx, run, text).and_then(|(mut scenario, seed, seed_label)| {
         let mut measured = measure_fully(&scenario, seed);
         if measured.is_err() && run.rules.is_some() && play::<Erased>(&cx.read(text, run.transport)?, seed).is_ok() {
             (scenario, skipped) = without_impossible_actions(&scenario, seed)?;
@@ -143,6 +148,20 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
             .flatten();
         Ok(Played { scenario, seed, seed_label, start_frame, measured, remarks, explanation })
     });
+    let mut others = cx.diagnose(text, run.transport);
+    if let Ok(Played { scenario, seed, .. }) = &outcome
+        && is_as_written
+    {
+        add_findings_of_run(scenario, text, *seed, &mut others);
+    }
+    if is_stored && cx.read(text, run.transport).is_ok() {
+        as_notices(&mut others);
+    }
+    if let Err(first) = &outcome {
+        others.retain(|other| other != first);
+    } else if let Some(index) = others.iter().position(|other| !other.is_warning) {
+        outcome = Err(others.remove(index));
+    }
     let done = match &outcome {
         Ok(played) if played.measured.is_as_declared => Status::Passed,
         Ok(_) => Status::Failed,
@@ -151,17 +170,6 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     // The author's tables describe the run as it is written, and no other.
     let is_story = run.has_tables && has_own_tables && (run.rules.is_some() || skipped.is_empty());
     let story = is_story.then(|| text.to_owned());
-    let mut others = cx.diagnose(text, run.transport);
-    others
-        .retain(|diagnostic| diagnostic.is_warning || outcome.as_ref().err().is_some_and(|first| first != diagnostic));
-    if let Ok(Played { scenario, seed, .. }) = &outcome {
-        let mut unmatched = unmatched_values(scenario, *seed);
-        unmatched.retain(|warning| others.iter().all(|other| other.line != warning.line));
-        others.append(&mut unmatched);
-        if is_as_written {
-            others.extend(table_warnings(scenario, *seed));
-        }
-    }
     others.extend(skipped);
     Report { file: shown(path), done, story, outcome, others, saved: None }
 }

@@ -154,7 +154,7 @@ fn invalid(diagnostic: Diagnostic) -> CallError {
 impl Swarm {
     fn sources(&self, cx: &Context) -> Result<Vec<Source>, CallError> {
         if let Some(file) = &self.file {
-            let generator = Generator::Scenario(read_only_script(file)?);
+            let generator = Generator::Scenario(read_start_script(cx, file)?);
             let name = portable(file).file_stem().unwrap_or_default().to_string_lossy().into_owned();
             return Ok(vec![Source { name, generator, is_thinned: false, plugin: None, own: None }]);
         }

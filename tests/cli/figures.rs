@@ -164,7 +164,7 @@ fn the_body_of_a_block_has_the_tables_of_its_file() {
     let said = errors(&render_story("body-tables", "", "table T\nwhen at 40s\n"));
     assert!(said.contains("page.md:5: The run ends at 30s, before 40s."), "{said}");
     let said = errors(&render_story("body-tables", "", "table T\nwhen not role a is leadr\n"));
-    assert!(said.contains("page.md:5: warning: The column role never shows “leadr”"), "{said}");
+    assert!(said.contains("page.md:5: The column role never shows “leadr”"), "{said}");
 }
 
 #[test]
@@ -184,11 +184,11 @@ fn a_block_with_other_rules_shows_the_end() {
 }
 
 #[test]
-fn every_command_warns_of_a_doubtful_table_and_still_passes() {
+fn every_command_refuses_a_table_whose_words_are_no_phrase() {
     let story = "protocol raft\nnodes a b c\nat 1s crash c\nrun 2s\ntable T\nwhen crashes c\n";
     for command in ["run", "render", "lint"] {
         let output = call_with(&[command, "-"], story);
-        assert_passes(&output);
+        assert_eq!(output.status.code(), Some(2), "{command}");
         let said = out(&output) + &errors(&output);
         assert_eq!(said.matches("“crashes c” is not a phrase").count(), 1, "{command}: {said}");
     }

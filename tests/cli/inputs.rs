@@ -76,14 +76,17 @@ fn blocks_in_documents_are_checked_unless_they_are_examples() {
     check(&render, "doc-tight.md", 0, &["</div>\n\n## Next chapter\n"]);
     assert_eq!(check(&render, "doc-indented.md", 0, &[]), text_of("doc-indented.md"));
     let page = format!("Text\n\n```consensus-lab\n{}```\n", text_of("script-never-shown.txt"));
-    assert!(errors(&call_with(&["render", "--blocks", "-"], &page)).starts_with("-:8: warning: "));
+    assert!(
+        errors(&call_with(&["render", "--blocks", "-"], &page))
+            .starts_with("-:8: Column 23: The column role never shows")
+    );
 }
 
 #[test]
-fn a_typo_in_a_script_is_an_error_or_a_warning_with_a_suggestion() {
+fn a_typo_in_a_script_is_an_error_with_a_suggestion() {
     let run = |name: &str, status, parts: &[&str]| check(&["run"], &format!("script-{name}.txt"), status, parts);
-    run("never-shown", 0, &["warning: Line 5, column 23: The column role never shows “Leader”", "mean “leader”?"]);
-    run("and", 0, &["warning: Line 2, column 11: This makes a node called “and”."]);
+    run("never-shown", 2, &["Line 5, column 23: The column role never shows “Leader”", "mean “leader”?"]);
+    run("and", 2, &["Line 2, column 11: This makes a node called “and”."]);
     assert_eq!(run("names", 2, &["“D’Arcy” cannot be", "mean “D'Arcy”?"]).matches("Line ").count(), 1);
     assert_eq!(run("commas", 2, &["with spaces only. Did you mean “a b c”?"]).matches("Line ").count(), 1);
     run("dashes", 2, &["mean “-pre_vote”?", "mean “-”?", "mean “->”?"]);

@@ -55,7 +55,7 @@ fn a_network_that_is_too_slow_for_a_plugin_is_warned_of() {
 }
 
 #[test]
-fn a_value_unlike_any_that_the_run_shows_gets_a_warning() {
+fn a_value_unlike_any_that_the_run_shows_is_refused() {
     let raft = "protocol raft; nodes a b c; at 10s write x=1 to a; at 12s read x at a; run 20s";
     let commit = "protocol 2pc; nodes a b c; at 3s commit at a; run 5s";
     let register = "protocol watercraft; nodes a b; at 3s set k dark red at a; run 5s";
@@ -80,9 +80,13 @@ fn a_value_unlike_any_that_the_run_shows_gets_a_warning() {
         ),
         (register, &["register nobody has k"], &["at 2s register nobody is k=dark red"]),
     ] {
-        let warnings = |claims: &[&str]| holds(&format!("{script}; expect {}", claims.join("; expect ")));
-        let found = warnings(wrong);
-        assert_eq!(found.matches("warning").count(), wrong.len(), "{found}");
-        assert!(!warnings(meant).contains("warning"), "{}", warnings(meant));
+        let with = |claims: &[&str]| format!("{script}; expect {}", claims.join("; expect "));
+        let output = call_with(&["run", "-"], &with(wrong).replace("; ", "\n"));
+        assert_eq!(
+            (output.status.code(), out(&output).matches("# always").count()),
+            (Some(2), wrong.len()),
+            "{wrong:?}"
+        );
+        assert_eq!(holds(&with(meant)), "");
     }
 }

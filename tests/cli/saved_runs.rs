@@ -63,7 +63,9 @@ fn the_saved_runs_of_every_release_play_as_they_were_saved() {
             continue;
         }
         let (status, mut report) = report(&read(&file));
-        assert_eq!((status, &report["others"]), (Some(0), &Value::Null), "{}: {report}", file.display());
+        // That run tampers with a chain, and does not declare the violation.
+        let expected = if file.ends_with("old-column.txt") { 1 } else { 0 };
+        assert_eq!((status, &report["others"]), (Some(expected), &Value::Null), "{}: {report}", file.display());
         for branch in report["saved"]["branches"].as_array_mut().expect("the fixture has this list") {
             branch.as_object_mut().expect("it is an object").remove("id");
         }

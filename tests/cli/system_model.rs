@@ -194,9 +194,8 @@ fn an_ordered_link_can_lose_a_message_but_not_reorder_or_repeat_one() {
     assert_eq!(found["steps"], json!(["send 1 at a", "drop Numbered a -> b", "deliver Numbered a -> b"]));
 
     let code = code.replace("name: 'spy'", "name: 'toy'");
-    let play = |line| {
-        run("ordered", &code, &format!("nodes a b\nat 0s send 1 at a\n{line}\nrun 3s\nexpect property no_reorder"))
-    };
+    let expected = "expect property no_reorder\nexpect not property first_is_not_asked";
+    let play = |line| run("ordered", &code, &format!("nodes a b\nat 0s send 1 at a\n{line}\nrun 3s\n{expected}"));
     assert_passes(&play("at 0s delay Numbered a -> b by 1s\nat 100ms send 2 at a"));
     assert_passes(&play("at 0s delay next Numbered a -> b by 1s\nat 0s send 2 at a\nat 100ms send 3 at a"));
     assert_passes(&play("network reordering=90% duplication=90%\nat 1ms send 2 at a\nexpect property no_duplicate"));

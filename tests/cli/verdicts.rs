@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{call, call_with, errors, folder, out};
+use super::{call_with, errors, out};
 
 const WRITE: &str = "protocol raft\nnodes a b c\nat 0ms force no_leader at a\nat 5s write x=1 to a\nrun 8s\n";
 const TWO_LEADERS: &str = "protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper -vote_once\n\
@@ -76,40 +76,104 @@ fn the_word_else_can_still_be_a_value() {
 }
 
 #[test]
-fn other_prose_among_the_values_of_a_negative_expectation_is_warned_of() {
+fn other_prose_among_the_values_of_a_negative_expectation_is_refused() {
     for values in
         ["x=1 \"Lost\"", "x=1 // why", "x=1 -- why", "x=1 otherwise no", "x=1 and y=2", "'x=1'", "x=1, else \"No\""]
     {
-        let (_, text) = on_script(&["run"], &format!("{WRITE}expect store nobody is {values}"));
-        assert!(text.contains("is compared as a value"), "{values}: {text}");
+        let (status, text) = on_script(&["run"], &format!("{WRITE}expect store nobody is {values}"));
+        assert!(status == Some(2) && text.contains("is compared as a value"), "{values}: {text}");
     }
 }
 
-#[test]
-fn a_violation_that_the_script_does_not_check_is_reported_and_the_verdict_stays() {
-    let holding = format!("{TWO_LEADERS}expect role some is leader\nverdict holds\n");
-    let (status, text) = on_script(&["run"], &holding);
-    assert!(status == Some(0) && text.contains("✅ holds") && text.contains("How it happened"), "{text}");
-    let json = json_of(&holding);
-    assert_eq!((&json["passed"], &json["violated"][0]["property"]), (&true.into(), &"election_safety".into()));
-    assert_eq!(json["explanation"]["frame"], json["violated"][0]["frame"]);
-    assert!(on_script(&["render", "--as", "markdown"], &holding).1.contains("is violated at frame"));
+/// The line that a report suggests.
+fn suggested_line(report: &str) -> &str {
+    let (_, rest) = report.split_once("If that is intended, add: ").expect(report);
+    rest.split_once(" (").expect(report).0
+}
 
-    let without_verdict = format!("{TWO_LEADERS}expect role some is leader\n");
-    let files = [("1.txt", &*holding), ("2.txt", &without_verdict), ("3.txt", TWO_LEADERS), ("4.txt", WRITE)];
-    let (folder, junit) = (folder("unchecked", &files), folder("unchecked", &[]).join("report.xml"));
-    let text = out(&call(&["run", "--junit", &junit.to_string_lossy(), &folder.to_string_lossy()]));
-    assert_eq!(text.matches("warning: The run violates election_safety").count(), 3, "{text}");
-    assert_eq!(text.matches("both led in term 1").count(), 3, "{text}");
-    assert_eq!(std::fs::read_to_string(junit).expect("it was written").matches("election_safety").count(), 3);
+#[test]
+fn a_violated_invariant_fails_unless_the_script_declares_it() {
+    for ending in ["", "expect role some is leader\n", "expect role some is leader\nverdict holds\n"] {
+        let script = format!("{TWO_LEADERS}{ending}");
+        let (status, text) = on_script(&["run"], &script);
+        assert!(status == Some(1) && !text.contains('✅'), "{text}");
+        assert!(text.contains("both led in term 1") && text.contains("How it happened"), "{text}");
+        let json = json_of(&script);
+        assert_eq!((&json["passed"], &json["violated"][0]["property"]), (&false.into(), &"election_safety".into()));
+        assert_eq!(json["explanation"]["frame"], json["violated"][0]["frame"]);
+        let declared = format!("{script}{}\n", suggested_line(&text));
+        assert_eq!(on_script(&["run"], &declared).0, Some(0), "{declared}");
+    }
+    let switched = TWO_LEADERS.replace(" -vote_once", "");
+    assert_eq!(on_script(&["run"], &switched).0, Some(0));
+    assert_eq!(on_script(&["run", "--rules", "-vote_once"], &switched).0, Some(1));
     assert_eq!(json_of(WRITE)["violated"], Value::Array(Vec::new()));
 }
 
 #[test]
-fn a_violation_that_remains_with_the_fix_is_reported() {
+fn a_document_cannot_say_that_a_run_with_a_violation_holds() {
+    let rendered = |claim: &str, lines: &str| {
+        on_script(&["render", "--blocks"], &format!("{claim}\n\n```consensus-lab at=end\n{TWO_LEADERS}{lines}```\n"))
+    };
+    let declared = "expect by 2s not property election_safety\n";
+    for lines in ["", "expect role some is leader\nverdict holds\n", declared] {
+        assert_eq!(rendered("This run holds.", lines).0, Some(1), "{lines}");
+    }
+    assert_eq!(rendered("", "expect role some is leader\n").0, Some(1));
+    assert_eq!(rendered("This run holds, except for `election_safety`.", declared).0, Some(0));
+    let (status, text) = rendered("", "");
+    assert!(status == Some(0) && text.contains("is violated at frame"), "{text}");
+}
+
+#[test]
+fn a_broken_story_shows_a_violation_that_its_expectations_miss() {
+    let working = TWO_LEADERS.replace(" -vote_once", "");
+    let story = "table One\nwhen role a is leader\nwithout vote_once\ntable Two\nwhen role a b is leader\n";
+    let script = format!("{working}expect role some is leader\n{story}");
+    let (status, text) = on_script(&["render", "--as", "markdown", "--rules", "-vote_once"], &script);
+    assert!(status == Some(0) && text.contains("✗ broken, as declared"), "{text}");
+}
+
+#[test]
+fn a_violation_that_remains_with_the_fix_fails_too() {
     let script = format!("{TWO_LEADERS}expect at 5s log some has ∅\nverdict broken, fixed by no_op\n");
-    let (status, text) = on_script(&["run"], &script.replace("-vote_once", "-vote_once -no_op"));
-    assert!(status == Some(0) && text.contains("With the fix, the run violates election_safety"), "{text}");
+    let script = script.replace("-vote_once", "-vote_once -no_op");
+    let (status, text) = on_script(&["run"], &script);
+    assert!(status == Some(1) && text.contains("with no_op on, election_safety is violated"), "{text}");
+}
+
+#[test]
+fn a_line_that_cannot_mean_what_it_says_is_refused_by_every_command() {
+    for (line, message) in [
+        ("expect from 0s role nobody is Leader", "never shows “Leader”"),
+        ("expect store b lacks x:1", "expected KEY=VALUE"),
+        ("expect store b lacks X=1", "case-sensitive"),
+        ("expect by 7 role a is leader", "needs a unit"),
+        ("at 6000 crash b", "needs a unit"),
+        ("params heartbeat=500", "needs a unit"),
+    ] {
+        let script = format!("{WRITE}{line}\n");
+        for args in [&["run"][..], &["render"], &["lint"], &["swarm", "--seeds", "1"], &["find", "--timers", "0"]] {
+            let (status, text) = on_script(args, &script);
+            assert!(status == Some(2) && text.contains(message) && text.contains("Line 6"), "{args:?} {line}: {text}");
+        }
+        assert!(consensus_lab::scenario::read(&script).is_err(), "{line}");
+        let (status, text) = on_script(&["run"], &format!("# origin: search\n{script}"));
+        assert!(status != Some(2) && text.contains("warning: Line 7"), "a saved failure opens: {text}");
+    }
+    assert_eq!(on_script(&["run"], &format!("{WRITE}expect store b lacks X=1  # always\n")).0, Some(0));
+}
+
+#[test]
+fn a_table_at_another_moment_than_it_says_is_refused() {
+    for (when, status) in [("b votes for c", 2), ("role nobody is Leader", 2), ("b votes for a", 0)] {
+        let script = format!("{WRITE}table Headline\nwhen {when}\n");
+        let document = format!("```consensus-lab\n{script}```\n");
+        for (args, text) in [(&["run"][..], &script), (&["render"], &script), (&["render", "--blocks"], &document)] {
+            let (got, report) = on_script(args, text);
+            assert_eq!(got, Some(status), "{args:?} {when}: {report}");
+        }
+    }
 }
 
 #[test]

@@ -136,7 +136,7 @@ pub fn assert_each_can_fail(has_scenario: &dyn Fn(&str, &str) -> bool) {
 fn violated_with(registry: &Registry, lines: &str) -> BTreeSet<&'static str> {
     let scenario = read_with(registry, &lines.replace("; ", "\n"), None).expect("the script is valid");
     let (measured, remarks) = measure_fully(&scenario, scenario.seed.unwrap_or(1)).expect("it runs");
-    assert!(measured.is_as_declared, "{lines}: {}", measured.message);
+    assert_ne!(measured.given.status, "broken", "{lines}: {}", measured.message);
     remarks.violated.iter().map(|it| it.property).collect()
 }
 

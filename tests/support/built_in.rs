@@ -14,6 +14,11 @@ pub fn summaries() -> Vec<ProtocolSummary> {
     registry().summaries()
 }
 
+/// As stored data is read: a line may compare with a value that no run shows.
+pub fn read_unchecked(text: &str) -> Result<Scenario, Diagnostic> {
+    scenario::read_with(registry(), text, None)
+}
+
 pub fn read_over(text: &str, transport: Transport) -> Result<Scenario, Diagnostic> {
     scenario::read_with(registry(), text, Some(transport))
 }

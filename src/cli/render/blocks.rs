@@ -21,7 +21,7 @@ use super::super::files::{composed, read_text};
 use super::super::report::print_warning;
 use super::block_tables::{Story, first_foreign_line, has_broken_story, has_only_tables};
 use super::figure::FigureError;
-use super::{FigureOptions, Protocols, draw, shown, switched, warn};
+use super::{FigureOptions, Protocols, check_script, draw, shown, switched};
 
 const LANGUAGE: &str = "consensus-lab";
 
@@ -204,8 +204,8 @@ fn figure_of<'w>(
     let cx = protocols.context(defaults.plugin.take().map(|file| fence.folder.join(file)))?;
     let Some(source) = defaults.source.take() else {
         let drawn = draw(cx, plugins, script, fence.line, &defaults, prose);
-        warn(cx, fence.file, fence.line, script, defaults.seed);
-        return drawn;
+        let warn = |warning| print_warning(fence.file, fence.line, warning);
+        return check_script(cx, script, defaults.seed, warn).and(drawn);
     };
     let (body, path) = (script, fence.folder.join(source));
     let name = shown(&path);
@@ -221,8 +221,8 @@ fn figure_of<'w>(
     }
     if !has_only_tables(body) {
         let drawn = draw(cx, plugins, &script, 0, &defaults, prose);
-        warn(cx, &name, 0, &script, defaults.seed);
-        return drawn.map_err(in_file);
+        let checked = check_script(cx, &script, defaults.seed, |warning| print_warning(&name, 0, warning));
+        return checked.and(drawn).map_err(in_file);
     }
     // The body describes the run with the block's rules, so those are switched first. A `without` line says for
     // itself which rules its tables are for.
@@ -234,13 +234,11 @@ fn figure_of<'w>(
     };
     let story = Story::new(&script, body);
     let drawn = draw(cx, plugins, &story.text, 0, &defaults, prose);
-    for warning in cx.warnings(&composed(&story.text), defaults.seed) {
-        match story.in_body(&warning) {
-            Some(warning) => print_warning(fence.file, fence.line, warning),
-            None => print_warning(&name, 0, warning),
-        }
-    }
-    drawn.map_err(|error| {
+    let checked = check_script(cx, &story.text, defaults.seed, |warning| match story.in_body(&warning) {
+        Some(warning) => print_warning(fence.file, fence.line, warning),
+        None => print_warning(&name, 0, warning),
+    });
+    checked.and(drawn).map_err(|error| {
         let in_body = if let FigureError::Invalid(diagnostic) = &error { story.in_body(diagnostic) } else { None };
         in_body.map_or_else(|| in_file(error), FigureError::Invalid)
     })

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use consensus_lab_api::node::write_duration_ms;
-use consensus_lab_api::view::{ColumnInfo, EnvelopeInfo, Frame, ProtocolLabel, Setup, StoryLine};
+use consensus_lab_api::view::{ColumnInfo, EnvelopeInfo, Frame, ProtocolLabel, Setup, StoryLine, list_of};
 use consensus_lab_engine::lab::card::{CardSource, TableCard, table_card};
 use consensus_lab_engine::lab::{Caption, Explanation, Lab, Limits, Moment, Progress, Unit, WrittenTable};
 use consensus_lab_engine::scenario::provenance::counted_steps;
-use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure_fully};
+use consensus_lab_engine::scenario::{Diagnostic, Measured, Remarks, Scenario, Violated, measure_fully};
 use serde::Serialize;
 
 use super::super::explanation::{frame_label, start_frame, with_step};
@@ -171,8 +171,11 @@ impl Figure {
     pub fn of(cx: &Context, text: &str, options: &FigureOptions, offset: usize) -> Result<Self, FigureError> {
         let scenario = cx.read(text, None)?;
         let seed = scenario.seed.unwrap_or(options.seed);
-        let (measured, remarks) = measure_fully(&scenario, seed)?;
-        if !measured.is_as_declared {
+        let (mut measured, remarks) = measure_fully(&scenario, seed)?;
+        if scenario.expectations.is_empty() && scenario.verdict.is_none() {
+            // Such a script claims nothing, and its figure names any violation.
+            "ran to completion".clone_into(&mut measured.message);
+        } else if !measured.is_as_declared {
             return Err(FigureError::Mismatch(mismatch_in_file(&measured, offset)));
         }
         let mut lab = cx.open(text, Some(&seed.to_string()))?;
@@ -203,7 +206,7 @@ impl Figure {
         if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && measured.given.status != "broken") {
             verdict += &format!(", but “{}” is violated at frame {}", violated.title, violated.frame);
         }
-        let claim = claim_of(&scenario, &measured);
+        let claim = claim_of(&scenario, &measured, &remarks);
         Ok(Self {
             setup: lab.setup(),
             frames: lab.status().frames,
@@ -265,16 +268,23 @@ fn mismatch_in_file(measured: &Measured, offset: usize) -> String {
 }
 
 /// The sentence that a document may claim about a run that ended as declared.
-fn claim_of(scenario: &Scenario, measured: &Measured) -> Option<String> {
+fn claim_of(scenario: &Scenario, measured: &Measured, remarks: &Remarks) -> Option<String> {
     if scenario.expectations.is_empty() {
         return None;
     }
     if measured.given.status != "broken" {
-        return Some("This run holds.".to_owned());
+        return Some(format!("This run holds{}.", exceptions(&remarks.violated)));
     }
     let Some(fix) = scenario.fix() else { return Some("This run breaks.".to_owned()) };
     let word = |(id, is_on): (&str, bool)| format!("`{id}` {}", if is_on { "on" } else { "off" });
-    Some(format!("This run breaks; with {} it holds.", fix.switches().map(word).collect::<Vec<_>>().join(", ")))
+    let switches = fix.switches().map(word).collect::<Vec<_>>().join(", ");
+    Some(format!("This run breaks; with {switches} it holds{}.", exceptions(&remarks.violated_with_fix)))
+}
+
+/// Names the invariants that a run violates as its script declares.
+fn exceptions(violated: &[Violated]) -> String {
+    let ids: Vec<String> = violated.iter().filter(|it| it.is_safety).map(|it| format!("`{}`", it.property)).collect();
+    if ids.is_empty() { String::new() } else { format!(", except for {}", list_of(&ids)) }
 }
 
 /// Resolves a moment to a frame number.

@@ -251,8 +251,8 @@ impl Render {
         } else {
             as_script(&text).map_err(|error| refused(&self.path, &error))?;
             let drawn = draw(cx, plugins, &text, 0, &self.options, "");
-            warn(cx, &name, 0, &text, self.options.seed);
-            drawn.map_err(|error| vec![(0, error)])
+            let checked = check_script(cx, &text, self.options.seed, |warning| print_warning(&name, 0, warning));
+            checked.and(drawn).map_err(|error| vec![(0, error)])
         };
         let drawn = match drawn {
             Ok(drawn) => drawn,
@@ -285,6 +285,15 @@ impl Render {
     fn output_kind(&self) -> OutputKind {
         if self.has_blocks { OutputKind::Document } else { OutputKind::Figure }
     }
+}
+
+/// Passes on the warnings about a script, and fails at the first line that cannot mean what it says. That may play the
+/// script, so it comes after [`draw`], which has to be the first to see a plug-in fail.
+fn check_script(cx: &Context, script: &str, seed: u64, warn: impl FnMut(Diagnostic)) -> Result<(), FigureError> {
+    let findings = cx.findings(&composed(script), seed).into_iter();
+    let (warnings, errors): (Vec<_>, Vec<_>) = findings.partition(|finding| finding.is_warning);
+    warnings.into_iter().for_each(warn);
+    errors.into_iter().next().map_or(Ok(()), |error| Err(error.into()))
 }
 
 /// Prints each error with its position in the file, and returns the exit status.

@@ -5,7 +5,9 @@
 //! story, and may fail.
 
 use consensus_lab_api::erased::Erased;
-use consensus_lab_engine::scenario::{Diagnostic, Scenario, is_table_line, measure, play, without_impossible_actions};
+use consensus_lab_engine::scenario::{
+    Diagnostic, Scenario, is_table_line, measure, measure_fully, play, without_impossible_actions,
+};
 
 use super::Context;
 
@@ -25,7 +27,10 @@ pub fn script(cx: &Context, text: &str, rules: &str, seed: u64) -> Result<String
         impossible.clear();
     }
     let mut verdict = "verdict    holds".to_owned();
-    if !without.is_empty() && is_broken(&possible, seed) {
+    let is_judged = !given.expectations.is_empty() || given.verdict.is_some();
+    let invariants =
+        if without.is_empty() || !is_judged { String::new() } else { violated_invariants(&possible, seed) };
+    if !without.is_empty() && (!invariants.is_empty() || is_broken(&possible, seed)) {
         verdict = "verdict    broken".to_owned();
         if !is_broken(&given, seed) {
             verdict += &format!(", fixed by {}", without.join(", "));
@@ -57,7 +62,16 @@ pub fn script(cx: &Context, text: &str, rules: &str, seed: u64) -> Result<String
     if !has_verdict && !without.is_empty() && !given.expectations.is_empty() {
         out.extend([&verdict, "\n"]);
     }
+    out += &invariants;
     Ok(if has_rules { out } else { format!("{out}rules      {rules}\n") })
+}
+
+/// An `expect` line for each invariant that a run violates although it meets the script's own expectations.
+fn violated_invariants(scenario: &Scenario, seed: u64) -> String {
+    let Ok((measured, remarks)) = measure_fully(scenario, seed) else { return String::new() };
+    let undeclared = remarks.violated.iter().filter(|it| it.is_safety && !it.is_declared(scenario));
+    let lines = undeclared.map(|it| format!("expect     from 0s property {}\n", it.property));
+    if measured.given.status == "broken" { String::new() } else { lines.collect() }
 }
 
 fn is_broken(scenario: &Scenario, seed: u64) -> bool {

@@ -94,8 +94,7 @@ fn replay(cx: &Context, script: &str) -> Result<Replay, Diagnostic> {
 
 /// A fix must not trade one invariant for another, so those that the script does not expect count too.
 fn judge(Replay { scenario, measured, remarks, skipped, .. }: &Replay) -> (Verdict, String) {
-    let is_promised = |id| scenario.info().is_ok_and(|info| !info.workload.excluded_properties.contains(&id));
-    if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && is_promised(it.property)) {
+    if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && it.is_promised(scenario)) {
         return (Verdict::Violated, format!("{} is violated.", violated.property));
     }
     match measured.given.expectations.iter().find(|it| it.status == "broken") {

@@ -66,7 +66,7 @@ pub use query::{HITS_MAX, Hit};
 pub use remote_calls::WorkerCommand;
 pub use requests::{RequestState, ShownRequest, ShownRequests};
 pub use session::{Limits, Progress};
-pub use table_lint::{check_stories, spare_lines_of_tables, table_warnings};
+pub use table_lint::{check_stories, misplaced_tables, spare_lines_of_tables};
 pub use written::{WrittenTable, written_tables};
 
 /// The checker without type parameters: a search for a counterexample, the alternatives at a frame, or what nodes know.

@@ -5,7 +5,7 @@ use super::written::{story_tables, written_tables};
 use crate::node::Roster;
 use crate::scenario::{Diagnostic, Scenario, nearest_word, read_with};
 
-/// The errors and warnings of the `when` lines that need no run.
+/// The errors of the `when` lines that need no run.
 fn check_when_lines(scenario: &Scenario) -> Vec<Diagnostic> {
     let Ok(info) = scenario.info() else { return Vec::new() };
     let cast = scenario.cast(&Roster::default());
@@ -14,12 +14,14 @@ fn check_when_lines(scenario: &Scenario) -> Vec<Diagnostic> {
         match When::read(scenario, table) {
             Err(error) => found.push(error),
             Ok(when) if when.advice.iter().any(|advice| advice.is_warning) => {
-                found.extend(when.advice.into_iter().filter(|advice| advice.is_warning));
+                found.extend(when.advice.into_iter().filter(|advice| advice.is_warning).map(as_error));
             }
             Ok(mut when) => {
                 for lint in when.conditions().filter_map(|watch| watch.impossible_value(info, &cast)) {
-                    let warning = Diagnostic::at_line(table.when_line, lint.message);
-                    found.push(Diagnostic { nearest: lint.nearest, is_warning: true, ..warning });
+                    found.push(Diagnostic {
+                        nearest: lint.nearest,
+                        ..Diagnostic::at_line(table.when_line, lint.message)
+                    });
                 }
             }
         }
@@ -50,24 +52,25 @@ pub(super) fn diagnose_when_lines(scenario: &Scenario, script: &str) -> Vec<Diag
     found
 }
 
-/// All warnings about a script's tables, in line order. It plays the script if that has any tables.
-pub fn table_warnings(scenario: &Scenario, seed: u64) -> Vec<Diagnostic> {
-    let mut warnings = check_when_lines(scenario);
-    warnings.retain(|diagnostic| diagnostic.is_warning);
+fn as_error(diagnostic: Diagnostic) -> Diagnostic {
+    Diagnostic { is_warning: false, ..diagnostic }
+}
+
+/// The `when` lines that put a table at another moment than they say, in line order. It plays the script if that has
+/// any tables. A story whose tables are not found at all is left to [`check_stories`].
+pub fn misplaced_tables(scenario: &Scenario, seed: u64) -> Vec<Diagnostic> {
+    let mut errors = check_when_lines(scenario);
     for story in scenario.stories() {
-        match written_tables(&story, seed) {
-            Ok(tables) => {
-                for warning in tables.into_iter().flat_map(|table| table.warnings) {
-                    if !warnings.contains(&warning) {
-                        warnings.push(warning);
-                    }
+        for table in written_tables(&story, seed).unwrap_or_default() {
+            for error in table.warnings.into_iter().map(as_error) {
+                if !errors.contains(&error) {
+                    errors.push(error);
                 }
             }
-            Err(error) => warnings.retain(|warning| warning.message != error.message),
         }
     }
-    warnings.sort_by_key(|warning| warning.line);
-    warnings
+    errors.sort_by_key(|error| error.line);
+    errors
 }
 
 /// Removes from the lines that make no difference to the verdict those without which a table would be missing, or would

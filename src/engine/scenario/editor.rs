@@ -5,7 +5,7 @@
 use super::DIAGNOSTICS_MAX;
 use super::completion::{CARET, Completion, List};
 use super::diagnostic::{Diagnostic, Errors};
-use super::grammar::{Draft, HEADS, OTHERS};
+use super::grammar::{Draft, HEADS, OTHERS, read_with};
 use super::lexer::{Line, without_comment};
 use super::lint::lint;
 use super::parsed_action::{Known, VERBS};
@@ -29,10 +29,20 @@ pub fn diagnose_with(registry: &Registry, text: &str, over: Option<Transport>) -
     if let Some(draft) = Draft::cut(text, &mut errors) {
         let scenario = draft.read(registry, over, &|module| registry.info(module).map(Vocabulary::of), &mut errors);
         let lints = scenario.map(|scenario| lint(text, &draft, &scenario)).unwrap_or_default();
-        draft.lines().flat_map(Line::take_warnings).chain(lints).for_each(|warning| errors.push(warning));
+        draft.lines().flat_map(Line::take_findings).chain(lints).for_each(|finding| errors.push(finding));
     }
     sort_by_key(&mut errors.found, |diagnostic| (diagnostic.line, diagnostic.column));
     errors.found
+}
+
+/// Parses a script that a person has written. Unlike [`read_with`], which stored data needs, it refuses lines that
+/// cannot mean what they say, such as a time without a unit or a value that its column never shows.
+///
+/// # Errors
+/// The first error, with its line and column.
+pub fn read_checked(registry: &Registry, text: &str, over: Option<Transport>) -> Result<Scenario, Diagnostic> {
+    let scenario = read_with(registry, text, over)?;
+    diagnose_with(registry, text, over).into_iter().find(|found| !found.is_warning).map_or(Ok(scenario), Err)
 }
 
 /// Completions for the word that ends at the 1-based `line` and `column`. Only those that parse are returned.

@@ -238,7 +238,7 @@ impl<'a> Draft<'a> {
         if errors.note(words.clone().word("the names of nodes")).is_none() {
             return Vec::new();
         }
-        warn_if_count(&words);
+        reject_if_count(&words);
         let mut networks = vec![Vec::new()];
         for word in without_commas(&mut words, errors) {
             let waiting = word.text.strip_prefix('(').and_then(|text| text.strip_suffix(')'));
@@ -599,7 +599,7 @@ fn without_commas<'a>(words: &mut Reader<'_, 'a>, errors: &mut Errors) -> Vec<Wo
 }
 
 /// `nodes 5` makes one node called 5.
-fn warn_if_count(words: &Reader<'_, '_>) {
+fn reject_if_count(words: &Reader<'_, '_>) {
     const NAMES: [&str; 26] = [
         "a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l", "m", "n", "o", "p", "q", "r", "s", "t", "u", "v",
         "w", "x", "y", "z",
@@ -611,7 +611,7 @@ fn warn_if_count(words: &Reader<'_, '_>) {
         return;
     };
     let message = format!("This makes one node called {}.", word.text);
-    words.line.warn(*word, message, Some(names.join(" ")));
+    words.line.reject(*word, message, names.join(" "));
 }
 
 /// Reads `at 4s` or `at frame 37`.

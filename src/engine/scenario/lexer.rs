@@ -31,8 +31,8 @@ pub(super) struct Line<'a> {
     pub words: Vec<Word<'a>>,
     /// What the parser expected at the caret, if the line contains one.
     candidates: RefCell<Candidates>,
-    /// Warnings about input that is valid but probably unintended.
-    warnings: RefCell<Vec<Diagnostic>>,
+    /// Warnings and errors about input that can be read, but is probably unintended.
+    findings: RefCell<Vec<Diagnostic>>,
     /// The columns of the words that were read as roles in place of nodes.
     pub roles: RefCell<Vec<u32>>,
     /// Whether `else` may be one of its values, because its script sends that word or has a node of that name.
@@ -73,13 +73,13 @@ impl<'a> Line<'a> {
             words.push(Word { text: &text[from..], column: at_column });
         }
         let text = text.trim();
-        let (candidates, warnings, roles) = Default::default();
+        let (candidates, findings, roles) = Default::default();
         (!words.is_empty()).then_some(Self {
             number,
             text,
             words,
             candidates,
-            warnings,
+            findings,
             roles,
             may_compare_else: false,
         })
@@ -148,21 +148,26 @@ impl<'a> Line<'a> {
     /// Records a warning about a word that is valid but probably unintended. `nearest` is the suggested replacement.
     pub fn warn(&self, word: Word<'_>, message: String, nearest: Option<String>) {
         let warning = Diagnostic { nearest, is_warning: true, ..self.diagnose(Some(word), message) };
-        self.warnings.borrow_mut().push(warning);
+        self.findings.borrow_mut().push(warning);
     }
 
-    /// Warns of a time without a unit: it is read as milliseconds.
-    pub fn warn_if_unitless(&self, time: Word<'_>) {
+    /// Records an error about a word that can be read, but cannot mean what it says. See [`read_checked`](super::read_checked).
+    pub fn reject(&self, word: Word<'_>, message: String, nearest: String) {
+        self.findings.borrow_mut().push(Diagnostic { nearest: Some(nearest), ..self.diagnose(Some(word), message) });
+    }
+
+    /// Rejects a time without a unit. In stored data it means milliseconds.
+    pub fn reject_if_unitless(&self, time: Word<'_>) {
         let is_bare = time.text.bytes().all(|byte| byte.is_ascii_digit()) && time.text.bytes().any(|byte| byte != b'0');
         if is_bare {
-            let whole = format!("{}ms", time.text);
-            self.warn(time, "A time without a unit is read as milliseconds.".to_owned(), Some(whole));
+            let message = "A time needs a unit: ms, s, min or h.".to_owned();
+            self.reject(time, message, format!("{}ms", time.text));
         }
     }
 
-    /// Takes the warnings recorded by [`warn`](Self::warn).
-    pub fn take_warnings(&self) -> Vec<Diagnostic> {
-        self.warnings.take()
+    /// Takes what [`warn`](Self::warn) and [`reject`](Self::reject) have recorded.
+    pub fn take_findings(&self) -> Vec<Diagnostic> {
+        self.findings.take()
     }
 
     /// Records completion candidates if `word` is the caret.

@@ -1,4 +1,4 @@
-//! Warnings about lines that are valid but probably not what was meant.
+//! Finds lines that can be parsed, but cannot mean what they say.
 //!
 //! The worst typo is one that passes: `expect role nobody is Leader` holds in every run, because no role is spelled
 //! like that. These checks are not part of parsing a script, so the protocols' wasm modules do not contain them.
@@ -8,6 +8,7 @@ use super::expectation::{Claim, Expectation, Operator, Who};
 use super::grammar::Draft;
 use super::lexer::{Line, QUOTES, Word, without_comment};
 use super::plan::Scenario;
+use super::redundancy::exempted_lines;
 use super::watch::Watch;
 use crate::info::ProtocolInfo;
 use crate::node::{Roster, read_duration_ms};
@@ -23,25 +24,53 @@ pub(super) fn lint(script: &str, draft: &Draft<'_>, scenario: &Scenario) -> Vec<
     let Some(info) = scenario.registry().info(scenario.module.key) else { return Vec::new() };
     let roster = scenario.cast(&Roster::default());
     let known = script_words(scenario, &roster);
-    let mut warnings = Vec::new();
+    let exempted = exempted_lines(script);
+    let mut found = Vec::new();
     for line in draft.lines() {
         if line.words[0].text == "nodes" {
-            warnings.extend(prose_among_names(line));
+            found.extend(prose_among_names(line));
         }
         if line.words[0].text == "title" {
-            warnings.extend(cut_title(script, line));
+            found.extend(cut_title(script, line).map(as_warning));
         }
-        if let Some(expected) = scenario.expectations.iter().find(|expected| Some(expected.line) == line.number) {
-            warnings.extend(
-                impossible_value(info, &roster, line, expected)
-                    .or_else(|| misspelled_value(&known, line, expected))
-                    .or_else(|| prose_among_values(&known, line, expected))
-                    .or_else(|| misplaced_time(&known, line, expected))
-                    .or_else(|| malformed_pair(info, scenario, line, expected)),
-            );
+        let Some(expected) = scenario.expectations.iter().find(|expected| Some(expected.line) == line.number) else {
+            continue;
+        };
+        if let Some(error) = impossible_value(info, &roster, line, expected) {
+            found.push(error);
+            continue;
+        }
+        let guess = misspelled_value(&known, line, expected)
+            .or_else(|| prose_among_values(&known, line, expected))
+            .or_else(|| misplaced_time(&known, line, expected))
+            .or_else(|| malformed_pair(info, scenario, line, expected));
+        // Where a mismatch fails the script, the run shows whether the guess is right.
+        if !passes_on_mismatch(scenario, expected) {
+            found.extend(guess.map(as_warning));
+        } else if !exempted.contains(&expected.line) {
+            found.extend(guess.map(with_exemption));
         }
     }
-    warnings.into_iter().map(|warning| Diagnostic { is_warning: true, ..warning }).collect()
+    found
+}
+
+fn as_warning(diagnostic: Diagnostic) -> Diagnostic {
+    Diagnostic { is_warning: true, ..diagnostic }
+}
+
+/// An error that rests on a guess says how to overrule it.
+pub(super) fn with_exemption(error: Diagnostic) -> Diagnostic {
+    Diagnostic { message: format!("{} If it is meant, end the line with “# always”.", error.message), ..error }
+}
+
+/// Whether the script passes if this expectation's values match nothing.
+pub(super) fn passes_on_mismatch(scenario: &Scenario, expected: &Expectation) -> bool {
+    let (Claim::Cell { relation, .. } | Claim::Answer { relation, .. }) = expected.claim else { return false };
+    if is_negative(expected, relation) {
+        return !expected.is_to_break;
+    }
+    // A run with the fix has to meet a marked expectation, which proves that its values can match.
+    expected.is_to_break && scenario.fix().is_none()
 }
 
 /// `title Issue #42` is the title “Issue”. A comment that is meant as one has a space after its sign.
@@ -68,7 +97,7 @@ pub(super) fn script_words<'s>(scenario: &'s Scenario, roster: &'s Roster) -> Ve
 }
 
 /// Whether a comparison is met when its values match nothing.
-pub(super) fn is_negative(expected: &Expectation, operator: Operator) -> bool {
+fn is_negative(expected: &Expectation, operator: Operator) -> bool {
     let is_nobody = matches!(expected.claim, Claim::Cell { who: Who::Nobody(_), .. });
     expected.is_negated ^ is_nobody ^ (operator == Operator::Lacks)
 }

@@ -29,7 +29,7 @@ const FORMAT_MAX: u32 = 3;
 pub(super) const FOLLOW_LINE: &str = "follow recording";
 
 /// Whether a script has a recording.
-pub(super) fn is_in(script: &str) -> bool {
+pub fn is_in(script: &str) -> bool {
     script.lines().any(|line| line.starts_with(HEAD))
 }
 

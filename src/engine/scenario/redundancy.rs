@@ -30,7 +30,7 @@ const MARKS: [&str; 2] = ["setting", "always"];
 /// As [`read_with`] and [`measure`](super::measure).
 pub fn redundant_lines_with(registry: &Registry, script: &str, seed: u64) -> Result<Vec<Diagnostic>, Diagnostic> {
     let scenario = read_with(registry, script, None)?;
-    let (seed, settings) = (scenario.seed.unwrap_or(seed), settings(script));
+    let (seed, settings) = (scenario.seed.unwrap_or(seed), exempted_lines(script));
     let redundant = redundant(&scenario, seed, &settings)?;
     let lines = (1..).zip(script.lines()).filter(|(number, _)| redundant.contains(number));
     let diagnose = |(number, line)| {
@@ -41,7 +41,7 @@ pub fn redundant_lines_with(registry: &Registry, script: &str, seed: u64) -> Res
 }
 
 /// The numbers of the exempted lines.
-fn settings(script: &str) -> BTreeSet<u32> {
+pub(super) fn exempted_lines(script: &str) -> BTreeSet<u32> {
     let (mut settings, mut is_in_block) = (BTreeSet::new(), false);
     for (number, line) in (1..).zip(script.lines()) {
         let text = without_comment(line);

@@ -5,7 +5,7 @@ use super::expectation::BROKEN_MARK;
 use super::judge::Judge;
 use super::plan::{At, Fix, PlannedAction, Scenario, Verdict};
 use super::script_cursor::{Next, ScriptCursor};
-use super::violations::{Unmet, Violated, unmet, violations};
+use super::violations::{Unmet, Violated, undeclared, unmet, violations};
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::timeline::{Cursor, Timeline};
@@ -216,6 +216,8 @@ pub struct Measured {
 /// hold with all of its rules, and is also played without each of them to find those that are not needed. Actions that
 /// those rules make impossible are skipped.
 ///
+/// A run that is to hold must not violate any invariant either, unless the script expects `not property` of that one.
+///
 /// # Errors
 /// As [`play`].
 pub fn measure(scenario: &Scenario, seed: u64) -> Result<Measured, Diagnostic> {
@@ -290,7 +292,21 @@ pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remark
         (None, _) if given.expectations.is_empty() => (true, "ran to completion".to_owned()),
         (None, _) => (true, "✅ holds (without a verdict)".to_owned()),
     };
+    let violation = match fix {
+        Some(fix) => undeclared_with_fix(scenario, &remarks).map(|why| format!("with {}, {why}", fix.describe())),
+        None if given.status == "broken" => None,
+        None => undeclared(scenario, &remarks.violated, ""),
+    };
+    let (is_as_declared, message) = violation.filter(|_| is_as_declared).map_or((is_as_declared, message), broken);
     Ok((Measured { is_as_declared, message, given, with_fix, frames, interventions }, remarks))
+}
+
+/// A script that marks the expectations that fail has to mark this one too, if only the run with the fix meets it.
+fn undeclared_with_fix(scenario: &Scenario, remarks: &Remarks) -> Option<String> {
+    let is_in_both = |fixed: &Violated| remarks.violated.iter().any(|given| given.index == fixed.index);
+    let first = remarks.violated_with_fix.iter().find(|it| it.is_safety && !it.is_declared(scenario))?;
+    let needs_mark = !scenario.marked_lines().is_empty() && !is_in_both(first);
+    undeclared(scenario, &remarks.violated_with_fix, if needs_mark { "broken " } else { "" })
 }
 
 /// Plays the scenario with a fix applied, and says why each action that the fix makes impossible was skipped.

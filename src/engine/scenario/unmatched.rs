@@ -1,13 +1,14 @@
-//! Warns of an expectation that passes only because its value is written unlike anything that the run shows.
+//! Finds an expectation that passes only because its value is written unlike anything that the run shows.
 //!
 //! `lint` needs a column's declared domain. This check learns the form of any column, or of a request's results, from the
-//! run itself. That a value never appears is no reason to warn, since that is what the script asserts.
+//! run itself. That a value never appears is no error, since that is what the script asserts.
 
 use super::diagnostic::{Diagnostic, nearest, quoted};
 use super::evaluation::cell;
 use super::expectation::{ARROW, Claim, Expectation, Operator};
-use super::lint::{KEYWORDS, is_negative, script_words};
+use super::lint::{KEYWORDS, passes_on_mismatch, script_words, with_exemption};
 use super::plan::Scenario;
+use super::redundancy::exempted_lines;
 use super::request_status::RequestStatus;
 use super::run::Run;
 use crate::collections::SortedSet;
@@ -31,9 +32,12 @@ struct Comparison<'s> {
     len_max: usize,
 }
 
-/// Plays the scenario if it has such expectations, and returns a warning for each one with a value of the wrong form.
-pub fn unmatched_values(scenario: &Scenario, seed: u64) -> Vec<Diagnostic> {
-    let mut open: Vec<_> = scenario.expectations.iter().filter_map(|it| Comparison::new(scenario, it)).collect();
+/// Plays the scenario if it has such expectations, and returns an error for each one with a value of the wrong form.
+/// `scenario` is what `script` parses to.
+pub fn unmatched_values(scenario: &Scenario, script: &str, seed: u64) -> Vec<Diagnostic> {
+    let exempted = exempted_lines(script);
+    let checked = scenario.expectations.iter().filter(|it| !exempted.contains(&it.line));
+    let mut open: Vec<_> = checked.filter_map(|it| Comparison::new(scenario, it)).collect();
     let Ok(mut run) = Run::<Erased>::new(scenario, seed) else { return Vec::new() };
     while !open.is_empty() && run.advance().unwrap_or(false) {
         open.iter_mut().for_each(|comparison| comparison.see(run.here()));
@@ -41,7 +45,7 @@ pub fn unmatched_values(scenario: &Scenario, seed: u64) -> Vec<Diagnostic> {
     }
     let roster = scenario.cast(&Roster::default());
     let known = script_words(scenario, &roster);
-    open.iter().filter_map(|comparison| comparison.warning(&known)).collect()
+    open.iter().filter_map(|comparison| comparison.error(&known)).collect()
 }
 
 impl<'s> Comparison<'s> {
@@ -57,13 +61,13 @@ impl<'s> Comparison<'s> {
             }
             _ => return None,
         };
-        // A run with the fix has to meet a marked expectation, which proves that its values can match.
-        let passes = if is_negative(expected, operator) {
-            !expected.is_to_break
-        } else {
-            expected.is_to_break && scenario.fix().is_none()
-        };
-        passes.then(|| Self { expected, operator, values, shown: SortedSet::new(), len_max: 0 })
+        passes_on_mismatch(scenario, expected).then(|| Self {
+            expected,
+            operator,
+            values,
+            shown: SortedSet::new(),
+            len_max: 0,
+        })
     }
 
     fn see(&mut self, here: &Cursor<Erased>) {
@@ -97,7 +101,7 @@ impl<'s> Comparison<'s> {
         self.values.iter().filter(|value| *value != ARROW && !self.shown.contains(*value)).map(String::as_str)
     }
 
-    fn warning(&self, known: &[&str]) -> Option<Diagnostic> {
+    fn error(&self, known: &[&str]) -> Option<Diagnostic> {
         let shown = || self.shown.iter().map(String::as_str);
         let is_shown = |atom: &str| shown().flat_map(atoms).any(|other| other == atom);
         let is_scripted = |atom: &str| known.iter().copied().flat_map(atoms).any(|other| other == atom);
@@ -113,14 +117,16 @@ impl<'s> Comparison<'s> {
             let is_misshapen = !is_absent && !shown().any(|word| punctuation(word).eq(punctuation(value)));
             let is_fragment = is_shown(value) && value.parse::<i64>().is_err();
             let is_surplus = is_foreign && is_too_long && !value.contains(is_punctuation);
-            let meant = nearest(value, shown()).filter(|_| is_foreign && value.len() >= MISSPELLING_CHARS_MIN);
+            let in_other_case = shown().find(|word| word.eq_ignore_ascii_case(value)).map(str::to_owned);
+            let near = nearest(value, shown()).filter(|_| value.len() >= MISSPELLING_CHARS_MIN);
+            let meant = in_other_case.or(near).filter(|_| is_foreign);
             (is_misshapen || is_fragment || is_surplus || meant.is_some()).then(|| {
                 let message = format!(
                     "This line may check nothing: the run shows values like {}, and none like {}.",
                     quoted(meant.as_deref().unwrap_or(example)),
                     quoted(value)
                 );
-                Diagnostic { is_warning: true, ..Diagnostic::at_line(self.expected.line, message) }
+                with_exemption(Diagnostic::at_line(self.expected.line, message))
             })
         })
     }

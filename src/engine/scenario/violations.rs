@@ -1,13 +1,13 @@
-//! The properties that a finished run has violated. A verdict depends only on a script's expectations, so a run can hold
-//! and still violate an invariant that the script does not mention.
+//! The properties that a finished run has violated, whether its script mentions them or not, and the expectations that it
+//! has not met.
 
 use serde::Serialize;
 
-use super::{Claim, Scenario, When};
+use super::{Claim, Expectation, Scenario, When};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::Presentation;
-use crate::node::{Finding, NodeId};
+use crate::node::{Finding, NodeId, write_duration_ms};
 use crate::timeline::{KeyKind, Position, Timeline};
 use crate::view::Outcome;
 
@@ -27,8 +27,36 @@ pub struct Violated {
     pub is_safety: bool,
     /// The frame of the violation.
     pub frame: usize,
+    /// Its time, in milliseconds.
+    #[serde(skip)]
+    pub time_ms: u64,
     /// What is wrong there, without a full stop.
     pub message: String,
+}
+
+impl Violated {
+    /// Whether the script expects `not property ID`, or the protocol says that it does not promise the property.
+    pub fn is_declared(&self, scenario: &Scenario) -> bool {
+        let is_expected = |line: &Expectation| line.is_negated && line.claim == Claim::Property(self.index);
+        scenario.expectations.iter().any(is_expected) || !self.is_promised(scenario)
+    }
+
+    /// Whether the protocol promises the property.
+    pub fn is_promised(&self, scenario: &Scenario) -> bool {
+        scenario.info().is_ok_and(|info| !info.workload.excluded_properties.contains(&self.property))
+    }
+}
+
+/// Describes the first of these violations that is of an invariant and not declared, and the line that would declare it.
+/// `mark` follows `expect` in that line.
+pub(super) fn undeclared(scenario: &Scenario, violated: &[Violated], mark: &str) -> Option<String> {
+    let Violated { property, frame, time_ms, message, .. } =
+        violated.iter().find(|violated| violated.is_safety && !violated.is_declared(scenario))?;
+    let by = write_duration_ms(time_ms.next_multiple_of(1_000).min(scenario.end_ms()));
+    Some(format!(
+        "{property} is violated at frame {frame}: {message}. If that is intended, add: expect {mark}by {by} not property \
+         {property}"
+    ))
 }
 
 /// The violations in the order of their frames. Nothing is replayed for a run that has none.
@@ -53,6 +81,7 @@ pub(super) fn violations(timeline: &Timeline<Erased>) -> Vec<Violated> {
                     title: property.title,
                     is_safety: property.kind == PropertyKind::Safety,
                     frame: key.frame,
+                    time_ms: here.world().now_ms(),
                     message: Erased::narrate(why, None, here.world().roster())
                         .sentence(subject, here.world().roster())
                         .trim_end_matches('.')

@@ -12,6 +12,8 @@ use consensus_lab_engine::scenario::{
 use consensus_lab_sim::network::Payload;
 use consensus_lab_sim::timeline::{KeyKind, Timeline};
 use consensus_lab_sim::world::{Machine, Status};
+
+use crate::built_in::read_unchecked;
 use expect_test::{Expect, expect};
 
 use super::EVERY_WORD;
@@ -70,7 +72,7 @@ fn evaluation_matches_the_naive_reference() {
         }
     }
     for part in lines.chunks(150) {
-        let scenario = read(&script_with(part)).expect("it reads");
+        let scenario = read_unchecked(&script_with(part)).expect("it reads");
         let played = play::<WaterCraft>(&scenario, 42).expect("the script runs");
         let frames = Frames::of(played.timeline);
         for (expectation, found) in scenario.expectations.iter().zip(&played.outcome.expectations) {
@@ -268,7 +270,7 @@ impl Written {
 
 /// The final outcome of an expectation, as text.
 fn check(expectation: &str, expect: Expect) {
-    let scenario = read(&script_with(&[expectation.to_owned()])).expect("it reads");
+    let scenario = read_unchecked(&script_with(&[expectation.to_owned()])).expect("it reads");
     let outcome = play::<WaterCraft>(&scenario, 42).expect("the script runs").outcome;
     let found = &outcome.expectations[0];
     expect.assert_eq(&format!("{}: {}\n", found.status, found.words));
@@ -365,7 +367,7 @@ fn an_outcome_reports_the_observed_value() {
 #[test]
 fn a_run_that_continues_past_its_end_is_undecided_again() {
     let lines = ["at 19s role b is host", "role b is host", "by 20s host b is z"].map(str::to_owned);
-    let scenario = read(&script_with(&lines)).expect("it reads");
+    let scenario = read_unchecked(&script_with(&lines)).expect("it reads");
     let history = play::<WaterCraft>(&scenario, 42).expect("the script runs").timeline;
     let mut judge = Judge::new(&scenario);
     let mut followed = history.clone();

@@ -71,14 +71,14 @@ fn follow_on_errors_are_suppressed() {
 }
 
 #[test]
-fn likely_typos_get_a_warning() {
+fn likely_typos_are_reported() {
     check(
         "protocol raft\nnodes 5\nspacing 0\nnetwork latency=20\nparams heartbeat=500\nat 7 crash 5\nrun 10s",
         expect![[r#"
-            warning: (2, 7, 8) This makes one node called 5. → a b c d e
-            warning: (4, 17, 19) A time without a unit is read as milliseconds. → 20ms
-            warning: (5, 18, 21) A time without a unit is read as milliseconds. → 500ms
-            warning: (6, 4, 5) A time without a unit is read as milliseconds. → 7ms
+            (2, 7, 8) This makes one node called 5. → a b c d e
+            (4, 17, 19) A time needs a unit: ms, s, min or h. → 20ms
+            (5, 18, 21) A time needs a unit: ms, s, min or h. → 500ms
+            (6, 4, 5) A time needs a unit: ms, s, min or h. → 7ms
         "#]],
     );
     check(

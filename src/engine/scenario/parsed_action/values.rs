@@ -86,7 +86,7 @@ pub fn time_ms(words: &mut Reader<'_, '_>, expected: &str) -> Result<u64, Diagno
     if time_ms > TIME_MS_MAX {
         return Err(diagnose(format!("{} is too long: a run lasts at most a year.", quoted(word.text))));
     }
-    words.line.warn_if_unitless(word);
+    words.line.reject_if_unitless(word);
     Ok(time_ms)
 }
 
@@ -126,7 +126,7 @@ pub(super) fn setting(
     match attempt(id, value) {
         Ok(()) => {
             if params.iter().any(|info| info.id == id && info.unit == "ms") {
-                line.warn_if_unitless(word.part(id.chars().count() + 1, value));
+                line.reject_if_unitless(word.part(id.chars().count() + 1, value));
             }
             Ok((id.to_owned(), value.to_owned()))
         }
