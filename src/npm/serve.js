@@ -6,8 +6,9 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { RefusedImport, bundle, mayNeedBundling, withInlineMap } from './bundle.js';
+import { bundle, mayNeedBundling, withInlineMap } from './bundle.js';
 import { portOf, serveFiles } from './file-server.js';
+import { RefusedImport } from './import-guard.js';
 import { SOURCES_FILE, readSources } from './sources.js';
 import { UsageError, requireBuilt } from './usage-error.js';
 
@@ -82,7 +83,7 @@ async function pluginFile(file, isTrusted) {
     if (error instanceof RefusedImport) throw error;
     // What looks like an import may be in a comment.
     process.stderr.write(`${messageOf(error)}\nThe page gets the file as it is.\n`);
-    return own;
+    return served('plugin', withInlineMap(file, own.body));
   }
 }
 

@@ -3,7 +3,9 @@
 use std::fs;
 use std::process::Output;
 
-use super::plugins::{POKE, assert_fails_with, assert_passes, toy};
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::plugins::{POKE, assert_fails_with, assert_passes, toy, with_plugin};
 use super::{GOOD, call, call_with, errors, folder, out};
 
 fn block(options: &str, script: &str) -> String {
@@ -86,6 +88,29 @@ fn each_block_runs_and_carries_its_own_plugin() {
     let page = [figure("1.js", 1), figure("2.js", 2), block("", GOOD), figure("1.js", 1)].concat();
     let files = [("1.js", &*toy("//1", "s.n = 1", "")), ("2.js", &toy("//2", "s.n = 2", ""))];
     assert_eq!(carried(&render_page("figure-plugins", &page, &files)), ["Ly8x", "Ly8y", "Ly8x"]);
+}
+
+#[test]
+fn a_figure_carries_no_source_map() {
+    let json = r#"{"sources":["a.ts"],"sourcesContent":["made-up-secret"],"mappings":"AAAA"}"#;
+    let payload = BASE64_STANDARD.encode(json);
+    let map = format!("sourceMappingURL=data:application/json;charset=utf-8;base64,{payload}");
+    let writer = "const start = '//# sourceMappingURL=data:application/json;base64,' + 'AAAA';";
+    for (before, after) in [
+        (String::new(), format!("\n//# {map}\n")),
+        (String::new(), format!("\r\n//# {map}\r\n// The end.\r\n")),
+        (String::new(), format!("\n//# sourceMappingURL=data:application/json,{json}")),
+        (format!("/*# {map} */\n//@ {map}\n"), String::new()),
+        (format!("const module = \"1;\\n//# {map}\\n\";"), String::new()),
+    ] {
+        let code = toy(&format!("{before}{writer}"), "s.n = 1", "") + &after;
+        let html = out(&with_plugin("figure-map", &code, &["render", "-"], POKE));
+        let (_, url) = html.split_once("octet-stream;base64,").expect("the figure has the plug-in");
+        let carried = BASE64_STANDARD.decode(&url[..url.find('"').unwrap()]).unwrap();
+        let text = String::from_utf8_lossy(&carried);
+        assert!(text.contains(writer) && !text.contains(&payload) && !text.contains("made-up-secret"), "{text}");
+        assert_passes(&with_plugin("figure-map", &carried, &["run", "-"], &format!("{POKE}expect n b is 1\n")));
+    }
 }
 
 #[test]

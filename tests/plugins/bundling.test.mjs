@@ -9,6 +9,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
+import { withInlineMap } from '../../src/npm/bundle.js';
 import { commandLine } from '../../xtask/build/index.mjs';
 import { LAUNCHER } from '../../xtask/build/program.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
@@ -35,7 +36,7 @@ const program = await commandLine();
  * Returns a function that runs a command in a new project. Names of files and links are relative to that project.
  * @param {import('node:test').TestContext} context
  */
-function project(context, { hasEsbuild = true, files = {}, links = {} } = {}) {
+function project(context, { hasEsbuild = true, files = {}, links = {}, home = '' } = {}) {
   const top = mkdtempSync(path.join(tmpdir(), 'bundling-'));
   context.after(() => rmSync(top, { recursive: true }));
   const cwd = path.join(top, 'project');
@@ -48,6 +49,7 @@ function project(context, { hasEsbuild = true, files = {}, links = {} } = {}) {
   for (const [name, target] of Object.entries(all)) symlinkSync(path.resolve(cwd, target), place(name), 'junction');
   // The launcher gives its own program the same two variables.
   const env = { ...process.env, CONSENSUS_LAB_NODE: process.execPath, CONSENSUS_LAB_LAUNCHER: LAUNCHER };
+  if (home) Object.assign(env, { HOME: path.resolve(cwd, home), USERPROFILE: path.resolve(cwd, home) });
   const options = { cwd, env, encoding: 'utf8' };
   return Object.assign((line) => spawnSync(program, line.split(' '), options), { options });
 }
@@ -91,12 +93,96 @@ test('without --trust, no import reads a file outside the project', (context) =>
     "import word from '../other/word.json';",
     "import word from '../other/word.js' with { type: 'text' };",
     "import word from './door/word.js';",
+    "import word from './__virtual__/0/1/other/word.js';",
   ]) {
     const call = project(context, { files: { ...OUTSIDE, 'it.js': importing(line) }, links: { door: '../other' } });
     const { status, stdout, stderr } = call(SHOW);
     assert.deepEqual([status, stdout], [2, ''], line);
     assert.match(stderr, /imports .*other.word\.\w+, which is outside the project .*Move it.*--trust/s, line);
     assert.doesNotMatch(call('test it.js --trust --threads 1 --time-limit 1ms').stderr, /outside the project/, line);
+  }
+});
+
+/** The result of bundling a plug-in that has this line. */
+function bundled(context, line, { file = 'theirs/it.js', files, ...more }) {
+  const { options } = project(context, { files: { ...files, [file]: importing(line) }, ...more });
+  const { status, stdout, stderr } = spawnSync(process.execPath, [LAUNCHER, '--print-bundle', file], options);
+  return { status, output: stdout + stderr };
+}
+
+const asText = (file) => `import word from '${file}' with { type: 'text' };`;
+
+test('a plug-in imports no hidden file, and no data from outside its own folder', (context) => {
+  const secrets = ['.env', 'notes.txt', 'theirs/.env', 'theirs/.git/config', 'node_modules/.cache/built.txt'];
+  const files = {
+    ...Object.fromEntries(secrets.map((name) => [name, 'made-up-secret'])),
+    'package.json': '{}',
+    '.keys.js': "export default 'made-up-secret';",
+    'server.js': '// made-up-secret',
+    'keys.json': '"made-up-secret"',
+    'node_modules/nosy/index.js': "export { default } from '../../keys.json';",
+  };
+  for (const line of [
+    ...secrets.map((name) => asText(`../${name}`)),
+    asText('../server.js'),
+    asText('./door/notes.txt'),
+    asText('./../notes.txt'),
+    "import word from '../.keys.js';",
+    "import word from '../keys.json';",
+    "import word from '../notes.txt' with { type: 'json' };",
+    "import word from 'nosy';",
+    "const word = require('../' + globalThis.name + '.json');",
+  ]) {
+    const { status, output } = bundled(context, line, { files, links: { 'theirs/door': '.' } });
+    assert.equal(status, 2, line);
+    assert.match(output, /is hidden|as data/, line);
+    assert.doesNotMatch(output, /made/, line);
+  }
+});
+
+test('a plug-in imports the code of its project, and data that lies beside code or in a package', (context) => {
+  const files = {
+    'package.json': '{}',
+    'theirs/data/word.txt': 'wanted',
+    'theirs/lib/word.js': "export { default } from '../data/word.txt';",
+    'src/word.ts': "export { default } from './tables/word.json';",
+    'src/tables/word.json': '"wanted"',
+    'node_modules/.pnpm/words@1/node_modules/words/word.json': '"wanted"',
+  };
+  const links = { 'node_modules/words': 'node_modules/.pnpm/words@1/node_modules/words' };
+  for (const name of ['./data/word.txt', './lib/word.js', '../src/word.ts', 'words/word.json']) {
+    const { status, output } = bundled(context, `import word from '${name}';`, { files, links });
+    assert.deepEqual([status, /"wanted"/.test(output)], [0, true], output);
+  }
+});
+
+test('the home folder is no project', (context) => {
+  const files = { 'package.json': '{}', 'letters/a.txt': 'made-up-secret', 'b.js': '', 'theirs/c.txt': 'wanted' };
+  const inHome = (line, file) => bundled(context, line, { files, file, home: '.' });
+  for (const [line, file] of [
+    [asText('../letters/a.txt')],
+    ["import '../b.js';"],
+    [asText('./letters/a.txt'), 'it.js'],
+  ])
+    assert.match(inHome(line, file).output, /^\S+ imports \S+, but the home folder is no project/, line);
+  assert.match(inHome(asText('./c.txt')).output, /"wanted"/);
+});
+
+test('an error does not quote a private file that tsconfig.json extends', (context) => {
+  for (const name of ['../other/note.txt', './.env', './note.txt']) {
+    const files = { [name]: 'made_up_secret and more', 'tsconfig.json': JSON.stringify({ extends: name }) };
+    const { status, output } = bundled(context, 'const word = 1;', { files, file: 'theirs/it.ts' });
+    assert.deepEqual([status, /made_up/.test(output), /tsconfig/.test(output)], [2, false, true], output);
+  }
+});
+
+test('served code has none of the texts of its source maps', () => {
+  const json = JSON.stringify({ version: 3, sources: ['a.ts'], sourcesContent: ['made-up-secret'], mappings: 'AAAA' });
+  const map = `sourceMappingURL=data:application/json;base64,${btoa(json)}`;
+  for (const rest of [`//# ${map}`, `//# ${map}\n// The end.`, `/*# ${map} */`, `//# sourceMappingURL=data:,${json}`]) {
+    const code = withInlineMap('it.js', Buffer.from(`export default {};\n${rest}\n`)).toString();
+    assert.match(code, /^export default \{\};\n/);
+    assert.ok(!code.includes(btoa(json)) && !code.includes('made-up-secret'), code);
   }
 });
 

@@ -10,6 +10,7 @@ mod document;
 mod figure;
 mod mdbook;
 mod plugin;
+mod source_maps;
 pub(crate) mod switched;
 
 use std::io::Write;

@@ -8,7 +8,9 @@ use std::path::{Path, PathBuf};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use consensus_lab_engine::scenario::Diagnostic;
 
+use super::super::files::decode;
 use super::super::system::cannot_read;
+use super::source_maps::without_source_maps;
 use super::{Context, Plugins};
 
 const ADVICE: &str = "If it is a plug-in, give the block the option plugin=FILE.";
@@ -45,9 +47,12 @@ impl<'p> Protocols<'p> {
     }
 }
 
-/// A plug-in's file as the value of the element's `plugin` attribute.
+/// A plug-in's code as the value of the element's `plugin` attribute.
 pub fn data_url(plugins: &dyn Plugins, file: &Path) -> Result<String, Diagnostic> {
     let code = plugins.bundle_of(file).map_or_else(|| fs::read(file), |bundle| Ok(bundle.into_bytes()));
     let code = code.map_err(|error| Diagnostic::plain(cannot_read(file, &error)))?;
+    // A wasm module starts with a zero, and may be valid UTF-8 all the same.
+    let source = decode(&code).ok().filter(|source| !source.starts_with('\0'));
+    let code = source.map_or(code, |source| without_source_maps(&source).into_bytes());
     Ok(format!("data:application/octet-stream;base64,{}", BASE64_STANDARD.encode(code)))
 }
