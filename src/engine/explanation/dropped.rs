@@ -1,18 +1,21 @@
 //! Finds the step at which a plug-in has dropped the work that its cluster is stuck on. The steps before a deadline only
-//! show a node that waits.
+//! show a node that waits. A step is named only if a rerun that differs in just the blamed event does not have the failure.
 
 use super::failure::Failure;
-use super::record::{Kind, Past, Record, index_of};
+use super::record::{Past, Record, index_of};
 use super::remedy::Faults;
 use super::rerun::{Outcome, Reruns, Withheld};
 use crate::erased::{Erased, Value};
 use crate::network::{Cause, Envelope};
+use crate::node::{NodeId, Roster};
 use crate::scenario::envelope_kind;
 use crate::system_model::Target;
 use crate::world::{Action, Step};
 
 /// The most deliveries that are withheld, each in a rerun of its own.
 const CANDIDATES_MAX: usize = 24;
+/// The most losses and crashes that are undone, each in a rerun of its own.
+const OMISSIONS_MAX: usize = 8;
 
 /// A step that drops the work, and what establishes that.
 #[derive(Clone, Copy)]
@@ -25,26 +28,44 @@ pub(super) struct Dropped {
 pub(super) enum How {
     /// The run holds if this step's message never arrives, although its faults stay.
     SendsCause,
-    /// It sends a message of this kind, the run needs its loss, and nothing sends it again.
-    SendsOnce(&'static str),
-    /// It is the restart after a crash that the run needs.
+    /// It sends a message of this kind to this node, which is lost and never sent again. The run holds if that message arrives.
+    SendsOnce(&'static str, NodeId),
+    /// It is the restart after a crash without which the run holds.
     Forgets,
 }
 
 impl Dropped {
     /// A sentence for the step's row.
-    pub fn describe(self) -> String {
-        match self.how {
-            How::SendsCause => "The work is dropped here: if this message never arrives, the run holds.".to_owned(),
-            How::SendsOnce(kind) => format!("This {kind} is never sent again. Without its loss, the run holds."),
-            How::Forgets => "The cluster stays stuck after this restart. Without the crash, the run holds.".to_owned(),
-        }
+    pub fn describe(self, roster: &Roster) -> String {
+        let condition = match self.how {
+            How::SendsCause => "The work is dropped here: if this message never arrives".to_owned(),
+            How::SendsOnce(kind, to) => format!("The {kind} to {} is never sent again. If it arrives", roster.name(to)),
+            How::Forgets => "The cluster stays stuck after this restart. Without the crash".to_owned(),
+        };
+        condition + ", this failure does not happen."
     }
 }
 
-/// `None` if no rerun establishes one, as in a run without faults.
-pub(super) async fn find(reruns: &mut Reruns<'_>, faults: &Faults) -> Option<Dropped> {
-    let (past, failure) = (reruns.past, reruns.failure);
+/// A step that may have failed to make up for a fault.
+#[derive(Clone, Copy)]
+struct Omission<'a> {
+    dropped: Dropped,
+    undo: Undo<'a>,
+}
+
+/// How a rerun undoes what a fault has done to that step.
+#[derive(Clone, Copy)]
+enum Undo<'a> {
+    /// It leaves out the fault at this frame, which does nothing else.
+    Omit(usize),
+    /// The fault stays, but this one message arrives.
+    Spare(&'a Envelope<Value>),
+}
+
+/// `None` if no rerun establishes one, as in a run without faults. Each of the two searches has `reruns` of its own.
+pub(super) async fn find<'a>(reruns: &dyn Fn() -> Reruns<'a>, faults: &Faults) -> Option<Dropped> {
+    let withholding = reruns();
+    let (past, failure) = (withholding.past, withholding.failure);
     if failure.info.loaded.is_none() || failure.is_of_program() || !failure.is_missed_deadline() {
         return None;
     }
@@ -52,9 +73,33 @@ pub(super) async fn find(reruns: &mut Reruns<'_>, faults: &Faults) -> Option<Dro
     if needed.is_empty() {
         return None;
     }
-    let omission = needed.iter().rev().find_map(|index| after_fault(&past.records, *index));
+    let omissions = Vec::from_iter(needed.iter().rev().flat_map(|index| after_fault(past, *index)).take(OMISSIONS_MAX));
     // Withholding an earlier message would only avoid the situation.
-    let first_frame = omission.map_or(0, |it| it.frame);
+    let first_frame = omissions.first().map_or(0, |it| it.dropped.frame);
+    if let Some(dropped) = harmful_delivery(withholding, first_frame).await {
+        return Some(dropped);
+    }
+    let mut undoing = reruns();
+    for Omission { dropped, undo } in omissions {
+        let (variation, spared) = match undo {
+            Undo::Omit(frame) => (undoing.without(vec![frame]), None),
+            Undo::Spare(envelope) => (undoing.unchanged_from(dropped.frame), Some(envelope)),
+        };
+        undoing.spared = spared;
+        if holds(undoing.outcome(&variation).await) {
+            return Some(dropped);
+        }
+    }
+    None
+}
+
+fn holds(outcome: Outcome) -> bool {
+    matches!(outcome, Outcome::Holds { is_as_scripted: true, .. })
+}
+
+/// The last delivery after `first_frame` without which the run holds.
+async fn harmful_delivery(mut reruns: Reruns<'_>, first_frame: usize) -> Option<Dropped> {
+    let (past, failure) = (reruns.past, reruns.failure);
     let later = deliveries(past, failure).into_iter().rev().filter(|record| record.frame > first_frame);
     for Record { frame, step, .. } in later.take(CANDIDATES_MAX) {
         let fingerprint = |step: &Step<Erased>| step.envelope.as_ref().map(Envelope::fingerprint);
@@ -63,13 +108,12 @@ pub(super) async fn find(reruns: &mut Reruns<'_>, faults: &Faults) -> Option<Dro
         let has_copy = past.records.iter().any(|it| it.frame > *frame && fingerprint(&it.step) == own);
         for copies in [None].into_iter().chain(has_copy.then_some(own)) {
             reruns.withheld = Some(Withheld { frame: *frame, copies });
-            let outcome = reruns.outcome(&reruns.unchanged_from(*frame)).await;
-            if matches!(outcome, Outcome::Holds { is_as_scripted: true, .. }) {
+            if holds(reruns.outcome(&reruns.unchanged_from(*frame)).await) {
                 return Some(Dropped { frame: *frame, how: How::SendsCause });
             }
         }
     }
-    omission
+    None
 }
 
 /// The deliveries that may have had an effect. Of equal ones, only the first counts.
@@ -85,12 +129,14 @@ fn deliveries<'a>(past: &'a Past, failure: &Failure) -> Vec<&'a Record> {
     firsts
 }
 
-/// The step that should have made up for a fault.
-fn after_fault(records: &[Record], index: usize) -> Option<Dropped> {
+/// The steps that may have had to make up for a fault.
+fn after_fault(past: &Past, index: usize) -> Vec<Omission<'_>> {
+    let records = &past.records;
     let fault = &records[index];
     if fault.stops_node() {
         let is_restart = |it: &&Record| matches!(it.step.action, Action::Restart { .. }) && it.node() == fault.node();
-        return records[index..].iter().find(is_restart).map(|it| Dropped { frame: it.frame, how: How::Forgets });
+        let restart = records[index..].iter().find(is_restart).map(|it| Dropped { frame: it.frame, how: How::Forgets });
+        return Vec::from_iter(restart.map(|dropped| Omission { dropped, undo: Undo::Omit(fault.frame) }));
     }
     let is_due_to_it = |offset: usize, cause: Cause| match fault.step.action {
         Action::Drop { .. } => offset == 0,
@@ -100,16 +146,22 @@ fn after_fault(records: &[Record], index: usize) -> Option<Dropped> {
     let losses = records[index..].iter().enumerate().flat_map(|(offset, record)| {
         record.step.lost.iter().filter(move |(_, cause)| is_due_to_it(offset, *cause)).map(|(envelope, _)| envelope)
     });
-    losses.filter_map(|envelope| sent_once(records, envelope)).next()
+    let is_by_hand = matches!(fault.step.action, Action::Drop { .. });
+    let omissions = losses.filter_map(|envelope| {
+        let undo = if is_by_hand { Undo::Omit(fault.frame) } else { Undo::Spare(envelope) };
+        Some(Omission { dropped: sent_once(past, envelope)?, undo })
+    });
+    omissions.take(OMISSIONS_MAX).collect()
 }
 
-fn sent_once(records: &[Record], lost: &Envelope<Value>) -> Option<Dropped> {
-    let sender = index_of(records, lost.sent_frame as usize)?;
+fn sent_once(past: &Past, lost: &Envelope<Value>) -> Option<Dropped> {
+    let records = &past.records;
+    let sender = index_of(records, lost.sent_frame as usize).filter(|index| *index >= past.complete_from)?;
     let kind = envelope_kind::<Erased>(lost);
     let is_copy = |it: &Envelope<_>| (it.from, it.to) == (lost.from, lost.to) && it.content == lost.content;
-    let arrives = |record: &Record| record.kind == Kind::Step && record.step.envelope.as_ref().is_some_and(is_copy);
+    let arrives = |record: &Record| record.step.node.is_some() && record.step.envelope.as_ref().is_some_and(is_copy);
     let is_lost_again =
         |record: &Record| record.step.lost.iter().any(|(it, _)| is_copy(it) && it.sent_frame > lost.sent_frame);
     let is_last = !records[sender + 1..].iter().any(|record| arrives(record) || is_lost_again(record));
-    is_last.then_some(Dropped { frame: records[sender].frame, how: How::SendsOnce(kind) })
+    is_last.then_some(Dropped { frame: records[sender].frame, how: How::SendsOnce(kind, lost.to) })
 }

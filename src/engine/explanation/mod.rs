@@ -68,7 +68,6 @@ use failure::Failure;
 use outline::Outline;
 use rerun::Reruns;
 use rows::Rows;
-use settings::Setting;
 use statement::Statements;
 use step::{ColumnRead, FailureStep, StepsKind};
 pub use tables::FailureTable;
@@ -230,7 +229,7 @@ pub(crate) fn needed_settings(scenario: &Scenario, seed: u64) -> Option<Vec<Stri
     explainer.work = Some(Box::pin(async move {
         let past = record::replay(&scenario, &timeline, &failure, &fuel).await;
         let needed = settings::needed(Reruns::new(&scenario, &timeline, &failure, &past, &fuel)).await;
-        Explanation { settings: needed.iter().map(Setting::words).collect(), ..Explanation::default() }
+        Explanation { settings: needed.words(), ..Explanation::default() }
     }));
     Some(explainer.advance(usize::MAX)?.settings)
 }
@@ -380,7 +379,7 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     let left_behind = failure.deadline_ms.and_then(|_| liveness::left_behind(&past.records));
     let mut dropped = None;
     if fix.is_none() {
-        dropped = dropped::find(&mut Reruns::new(&scenario, &timeline, &failure, &past, &fuel), &faults).await;
+        dropped = dropped::find(&|| Reruns::new(&scenario, &timeline, &failure, &past, &fuel), &faults).await;
     }
     let findings = Findings { turn, other_run, witnesses, repeated, left_behind, faults, dropped };
     let mut rows = Rows::default();
@@ -408,8 +407,8 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     let tables = tables::write(writer, &statements.lines, &outline);
     let nodes = nodes.into_iter().map(|node| failure.names.name(node).to_owned()).collect();
     let mut explanation = Explanation { tables, nodes, columns, frames, requests, ..writer.explanation(statements) };
-    explanation.settings = needed.iter().map(Setting::words).collect();
-    explanation.settings_summary = settings::describe(&needed);
+    explanation.settings = needed.words();
+    explanation.settings_summary = needed.describe();
     rows.add_to(&mut explanation, reads, &failure);
     explanation
 }

@@ -10,9 +10,9 @@ use super::acts::fault_noun;
 use super::failure::{Failure, Found, Test};
 use super::record::{Fork, Kind, Past, RECORDS_MAX, Record, SLOW_WITH_CELLS_MAX, WITH_CELLS_MAX, kind_of};
 use super::statement::{Stretch, Variation};
-use crate::erased::Erased;
+use crate::erased::{Erased, Value};
 use crate::model::Model;
-use crate::network::EnvelopeId;
+use crate::network::{Envelope, EnvelopeId};
 use crate::node::{Context, Finding, Roster};
 use crate::scenario::{Claim, Expectation, Scenario, When, config_warnings, offending_cells};
 use crate::schedule::earliest;
@@ -93,6 +93,8 @@ pub(super) struct Reruns<'a> {
     /// Actions with which a rerun from frame 0 begins.
     pub prelude: Vec<Action<Erased>>,
     pub withheld: Option<Withheld>,
+    /// A message that arrives in spite of the cut or the trap that has lost it.
+    pub spared: Option<&'a Envelope<Value>>,
     script: Vec<Scripted>,
     /// A rerun has to reach this time in order to hold.
     pub required_ms: u64,
@@ -155,6 +157,7 @@ impl<'a> Reruns<'a> {
             fuel,
             prelude: Vec::new(),
             withheld: None,
+            spared: None,
             script,
             required_ms,
             end_ms,
@@ -244,6 +247,9 @@ impl<'a> Reruns<'a> {
         let first_frame = variation.stretch.map_or(0, |stretch| stretch.first_frame);
         for &(rule, on) in variation.switches.iter().filter(|_| variation.stretch.is_none()) {
             cursor.switch_rule(rule, on).ok()?;
+        }
+        if let Some(envelope) = self.spared {
+            cursor.spare(envelope);
         }
         for action in &self.prelude {
             cursor.take(0, action.clone()).ok()?;

@@ -160,7 +160,7 @@ impl Rows {
         if let Some(dropped) = self.dropped
             && let Some(step) = self.steps.iter_mut().find(|step| step.frame == dropped.frame)
         {
-            step.notes.push(dropped.describe());
+            step.notes.push(dropped.describe(&failure.names));
             explanation.dropped_frame = Some(dropped.frame);
         }
         explanation.steps = self.steps;

@@ -24,7 +24,7 @@ pub(super) struct Setting {
 
 impl Setting {
     /// As in a script: `spread=0s`.
-    pub fn words(&self) -> String {
+    fn words(&self) -> String {
         format!("{}={}", self.given.id, self.given.value)
     }
 }
@@ -53,20 +53,37 @@ pub(super) fn changed(scenario: &Scenario) -> Vec<Setting> {
     settings
 }
 
-/// Those that the failure needs. If it goes away only once several are restored, that is all of them.
-pub(super) async fn needed(mut reruns: Reruns<'_>) -> Vec<Setting> {
-    let all = changed(reruns.scenario);
+/// The settings of a failure. A replay with the defaults of all of them does not have it.
+#[derive(Default)]
+pub(super) struct Needed {
+    settings: Vec<Setting>,
+    /// Whether the default of any one is enough for that.
+    is_each_needed: bool,
+}
+
+/// Those that the failure needs. If it goes away only once several are restored, these are as few as will do.
+pub(super) async fn needed(mut reruns: Reruns<'_>) -> Needed {
+    let mut all = changed(reruns.scenario);
     // A WASI program is too slow to replay for this.
     if all.is_empty() || reruns.failure.is_of_program() || !holds_without(&mut reruns, &all).await {
-        return Vec::new();
+        return Needed::default();
     }
-    let mut needed = Vec::new();
-    for setting in all.iter().filter(|_| all.len() > 1) {
-        if holds_without(&mut reruns, std::slice::from_ref(setting)).await {
-            needed.push(setting.clone());
+    let mut settings = Vec::new();
+    for setting in &all {
+        if all.len() == 1 || holds_without(&mut reruns, std::slice::from_ref(setting)).await {
+            settings.push(setting.clone());
         }
     }
-    if needed.is_empty() { all } else { needed }
+    if !settings.is_empty() {
+        return Needed { settings, is_each_needed: true };
+    }
+    for index in (0..all.len()).rev() {
+        let setting = all.remove(index);
+        if all.len() < 2 || !holds_without(&mut reruns, &all).await {
+            all.insert(index, setting);
+        }
+    }
+    Needed { settings: all, is_each_needed: false }
 }
 
 async fn holds_without(reruns: &mut Reruns<'_>, settings: &[Setting]) -> bool {
@@ -74,14 +91,22 @@ async fn holds_without(reruns: &mut Reruns<'_>, settings: &[Setting]) -> bool {
     reruns.holds(&Variation::default()).await == Some(true)
 }
 
-/// The sentences about needed settings; empty if there are none.
-pub(super) fn describe(needed: &[Setting]) -> String {
-    let one = |it: &Setting| format!("{} (“{}”, by default {})", it.words(), it.given.title, it.default);
-    let defaults = match needed.len() {
-        0 => return String::new(),
-        1 => "default",
-        _ => "defaults",
-    };
-    let list = list_of(&needed.iter().map(one).collect::<Vec<_>>());
-    format!("This run also needs {list}. With the {defaults}, it does not have this failure.")
+impl Needed {
+    /// As in a script.
+    pub fn words(&self) -> Vec<String> {
+        self.settings.iter().map(Setting::words).collect()
+    }
+
+    /// The sentences about them; empty if there are none.
+    pub fn describe(&self) -> String {
+        let one = |it: &Setting| format!("{} (“{}”, by default {})", it.words(), it.given.title, it.default);
+        let (start, defaults) = match self.settings.len() {
+            0 => return String::new(),
+            1 => ("also needs", "the default"),
+            _ if self.is_each_needed => ("also needs", "the default of any one"),
+            _ => ("also has", "all of those defaults"),
+        };
+        let list = list_of(&self.settings.iter().map(one).collect::<Vec<_>>());
+        format!("This run {start} {list}. With {defaults}, it does not have this failure.")
+    }
 }

@@ -7,7 +7,7 @@ impl<M: Clone + Hash> Network<M> {
     /// The result of delivering this envelope now, without changing anything.
     pub fn arrival(&self, envelope: &Envelope<M>, is_receiver_up: bool) -> Arrival<M> {
         let &Envelope { from, to, over, .. } = envelope;
-        let is_reachable = self.is_up(from, to);
+        let is_reachable = self.is_up(from, to) || self.is_spared(envelope);
         let end = over.map(|over| self.end(to, from, over));
         match (&envelope.content, over) {
             _ if !is_receiver_up => Arrival::Lost(Cause::ReceiverDown),

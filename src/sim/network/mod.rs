@@ -59,6 +59,8 @@ pub struct Network<M> {
     pub(crate) has_ordered_links: bool,
     /// Messages lost to the capacity limit or to a trap since the last step.
     lost: Vec<(Envelope<M>, Cause)>,
+    /// The frame and the fingerprint of a message that no cut and no trap loses.
+    spared: Option<(u64, u64)>,
 }
 
 /// The accepting node and the connection's id.
@@ -128,7 +130,17 @@ impl<M: Clone + Hash> Network<M> {
             envelopes_max: ENVELOPES_MAX,
             has_ordered_links: false,
             lost: Vec::new(),
+            spared: None,
         }
+    }
+
+    /// Lets this message of another run pass cuts and traps, if it is sent in the same frame again.
+    pub fn spare(&mut self, envelope: &Envelope<M>) {
+        self.spared = Some((envelope.sent_frame, envelope.hash));
+    }
+
+    fn is_spared(&self, envelope: &Envelope<M>) -> bool {
+        self.spared == Some((envelope.sent_frame, envelope.hash))
     }
 
     /// Allocates the world's next sequence number.

@@ -15,16 +15,17 @@ impl<M: Clone + Hash> Network<M> {
         rng: &mut SimRng,
     ) -> Posted<M> {
         let options = self.options_on((from, to));
+        let content = Payload::Message(message);
+        let is_spared = |(frame, hash)| frame == posting.frame && hash == fingerprint_of(&(from, to, over, &content));
         let obstacle = if over.is_some_and(|over| self.end(from, to, over) != Some(End::Open)) {
             Some(Cause::Closed)
-        } else if !self.is_up(from, to) {
+        } else if !self.is_up(from, to) && !self.spared.is_some_and(is_spared) {
             Some(Cause::Cut)
         } else if rng.happens(options.loss) {
             Some(Cause::Random)
         } else {
             None
         };
-        let content = Payload::Message(message);
         if let Some(cause) = obstacle {
             let due_ms = posting.now_ms;
             let envelope = self.envelope_of(posting, (from, to), over, content, due_ms);
@@ -94,7 +95,7 @@ impl<M: Clone + Hash> Network<M> {
         if !caught.is_empty() {
             self.traps.retain(|trap| !trap.is_spent());
         }
-        if caught.iter().any(|what| is_lost(*what)) {
+        if caught.iter().any(|what| is_lost(*what)) && !self.is_spared(&envelope) {
             self.settle_lost(posting, &envelope, Cause::Trapped);
             self.lost.push((envelope, Cause::Trapped));
             return Queued::Trapped;

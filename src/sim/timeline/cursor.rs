@@ -6,7 +6,7 @@ use super::observation_log::LoggedObservation;
 use super::observed::{ObservedWorld, PropertyStatus, Turns};
 use crate::info::PropertyInfo;
 use crate::model::Model;
-use crate::network::SimRng;
+use crate::network::{Envelope, SimRng};
 use crate::schedule::earliest;
 use crate::world::{Action, ActionError, RunStep, Step, World, WorldConfig};
 
@@ -49,6 +49,11 @@ impl<P: Model> Cursor<P> {
     /// Gives the rest of the run other random delays and losses.
     pub fn reseed(&mut self, seed: u64) {
         self.observed.world.rng = SimRng::new(seed);
+    }
+
+    /// Lets a message that this run would lose to a cut or a trap arrive.
+    pub fn spare(&mut self, envelope: &Envelope<P::Message>) {
+        self.observed.world.network.spare(envelope);
     }
 
     /// Switches a rule now. Unlike the action, this does not leave a recording: the run follows that until the rule

@@ -84,7 +84,7 @@ pub struct World<P: Model> {
     timers: SortedMap<(u64, u64), (NodeId, P::Timer)>,
     /// The node of each pending flush, by due time and sequence number.
     flushes: SortedMap<(u64, u64), NodeId>,
-    network: Network<P::Message>,
+    pub(crate) network: Network<P::Message>,
     rules: P::Rules,
     params: P::Params,
     /// The default disk latency.
