@@ -4,6 +4,7 @@
 mod authoring;
 #[path = "../support/built_in.rs"]
 mod built_in;
+mod causes;
 mod explanations;
 mod figures;
 mod health;

@@ -143,6 +143,34 @@ fn loss_is_named_while_it_lasts() {
 }
 
 #[test]
+fn nothing_is_promised_while_every_message_of_a_kind_is_dropped_or_delayed() {
+    for (protocol, fault, sentence) in [
+        ("raft", "drop every AppendEntries any -> any", "The network drops every AppendEntries."),
+        ("raft", "delay every AppendEntries any -> b by 60s", "The network delays every AppendEntries to b."),
+        ("itchain", "drop every Propose any -> any", "The network drops every Propose."),
+        ("paxos", "drop every Accept a -> b", "The network drops every Accept from a to b."),
+    ] {
+        let mut lab = live(protocol);
+        act(&mut *lab, fault);
+        let first = lab.status().frame;
+        run_until(&mut *lab, 60_000);
+        for frame in first..=lab.status().frame {
+            let health = lab.health(frame).expect("it is assessed");
+            assert_eq!((health.label, &*health.text), ("Uncertain", sentence), "{fault}");
+        }
+        assert!(labels(&mut *lab).iter().all(|label| !label.starts_with("Recovered")), "{fault}");
+        let kind = fault.split(' ').nth(2).expect("the fault has a kind");
+        act(&mut *lab, &format!("pass every {kind} any -> any"));
+        run_until(&mut *lab, 200_000);
+        assert_eq!(now(&mut *lab).label, "Working", "{fault}");
+    }
+    assert_eq!(now(&mut *after("raft", &["duplicate every AppendEntries any -> any"])).label, "Working");
+    let health = now(&mut *after("raft", &["crash a", "crash b", "crash c", "drop every RequestVote any -> any"]));
+    let advice = "The network drops every RequestVote. Restart a and let those messages pass to go on.";
+    assert!(health.label == "Unavailable" && health.text.ends_with(advice), "{health:?}");
+}
+
+#[test]
 fn a_node_that_has_left_is_named_and_asked_back_only_if_it_is_needed() {
     let health = now(&mut *after("raft", &["leave a", "leave b", "leave c"]));
     assert_eq!(health.text, "A majority is 3, and only d and e are running. a, b and c have left. Restart a to go on.");

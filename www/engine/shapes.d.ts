@@ -1277,7 +1277,8 @@ export type Health = {
    */
   status: HealthStatus;
   /**
-   * The status as readers see it. A working cluster is `Unsafe` while it violates an invariant.
+   * The status as readers see it. A working cluster is `Unsafe` while it violates an invariant, and `Uncertain`
+   * while every message of a kind is dropped or delayed.
    */
   label: string;
   /**

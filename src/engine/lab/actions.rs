@@ -135,7 +135,7 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             );
             (node, phrase.label(if node.is_some() { "@ reconnected" } else { label }))
         }
-        Action::Partition { groups } => (None, partition(groups, roster).label(label)),
+        Action::Partition { groups } => (None, partition(groups, roster, &[]).label(label)),
         Action::Link { links, settings } => {
             let settings: Vec<String> = settings.iter().map(|(id, value)| format!("{id} {value}")).collect();
             let names = link_names(links, roster);
@@ -290,10 +290,17 @@ fn link_names(links: &[(NodeId, NodeId)], roster: &Roster) -> Vec<String> {
     links.iter().filter_map(name).collect()
 }
 
-fn partition(groups: &[Vec<NodeId>], roster: &Roster) -> Phrase {
+/// The nodes that are `gone` are not named, as long as two sides remain.
+pub(super) fn partition(groups: &[Vec<NodeId>], roster: &Roster, gone: &[NodeId]) -> Phrase {
     // A node in no group is a group of its own.
     let alone = roster.ids().filter(|node| !groups.iter().any(|group| group.contains(node))).map(|node| vec![node]);
-    let groups: Vec<Vec<NodeId>> = groups.iter().cloned().chain(alone).collect();
+    let mut groups: Vec<Vec<NodeId>> = groups.iter().cloned().chain(alone).collect();
+    if groups.iter().filter(|group| group.iter().any(|node| !gone.contains(node))).count() > 1 {
+        groups.retain_mut(|group| {
+            group.retain(|node| !gone.contains(node));
+            !group.is_empty()
+        });
+    }
     let names = |group: &[NodeId]| group.iter().map(|node| roster.name(*node).to_owned()).collect::<Vec<_>>();
     match &groups[..] {
         [one, other] => say(
@@ -301,7 +308,7 @@ fn partition(groups: &[Vec<NodeId>], roster: &Roster) -> Phrase {
             &[&format!("{} / {}", one.len(), other.len()), &list_of(&names(one)), &list_of(&names(other))],
         )
         .plainly("the network ^be partitioned. one side ^have $1, the other $2. No message ^get across"),
-        _ if groups.len() == roster.len() => say("every node ^be cut off from all others", &[]),
+        _ if groups.iter().all(|group| group.len() == 1) => say("every node ^be cut off from all others", &[]),
         _ => {
             let mut sets = Vec::new();
             for group in &groups {
@@ -329,7 +336,7 @@ fn trap_phrase<M>(trap: &Trap<M>, roster: &Roster) -> Phrase {
 }
 
 /// The ends of a link that are given, each after a space: " from a to b", " to b".
-fn on_link((from, to): (NodeFilter, NodeFilter), roster: &Roster) -> String {
+pub(super) fn on_link((from, to): (NodeFilter, NodeFilter), roster: &Roster) -> String {
     let end = |word, who: NodeFilter| who.map(|node| format!(" {word} {}", roster.name(node))).unwrap_or_default();
     end("from", from) + &end("to", to)
 }

@@ -1,10 +1,11 @@
 //! Turns the steps between two frames into items: all that a caption could mention.
 
-use super::super::actions::{CONTENT_CHARS_MAX, Description, describe_action, describe_step, request_text};
+use super::super::actions::{CONTENT_CHARS_MAX, Description, describe_action, describe_step, partition, request_text};
 use super::super::key_frames::FailedAssertion;
 use super::super::words::beginning;
 use super::clause::classify;
-use super::statement::{Absence, Fact, Source};
+use super::silence::{self, Timers};
+use super::statement::{Fact, Source};
 use super::{Highlight, Item, Origin, QUOTED, QUOTED_OF_NODE, STEPS_MAX, Topic, outdated, phrase_of};
 use crate::erased::{Erased, Value};
 use crate::model::{Model, Presentation};
@@ -29,6 +30,8 @@ pub(super) struct Replayed {
     pub sent: Vec<Envelope<Value>>,
     /// The links that it healed.
     pub healed: Vec<(NodeId, NodeId)>,
+    /// The timers of its node afterwards.
+    pub timers: Timers,
 }
 
 /// The raw material of a caption.
@@ -85,7 +88,8 @@ pub(super) fn collect(
         found.frame = at;
         found.at_ms = step.at_ms;
         found.add_step(timeline, step, at == frame);
-        if let Some(phrase) = wider_partition(step, &healed, timeline.world())
+        if let Some(phrase) =
+            wider_partition(step, &healed, timeline.world()).or_else(|| partition_of_rest(step, timeline.world()))
             && let Some(item) = found.items.last_mut()
         {
             item.phrase = phrase;
@@ -94,7 +98,8 @@ pub(super) fn collect(
         let network = timeline.world().network();
         healed.retain(|(from, to)| network.is_up(*from, *to) && !matches!(step.action, Action::Partition { .. }));
         let sent = step.posted.iter().filter_map(|id| network.envelope(*id)).cloned().collect();
-        found.steps.push(Replayed { step: step.clone(), sent, healed });
+        let timers = silence::timers_of(timeline.world(), step.node);
+        found.steps.push(Replayed { step: step.clone(), sent, healed, timers });
     }
     found.trim();
     found.mark_closing(frame);
@@ -114,6 +119,13 @@ fn wider_partition(step: &Step<Erased>, cuts: &[(NodeId, NodeId)], world: &World
         say("the partition ^apply to $0 too. $0 ^be on the side of $1, and ^reach no other node", &[&newest, &side])
             .label("network partitioned")
     })
+}
+
+/// A partition without the nodes that have left, if there are any.
+fn partition_of_rest(step: &Step<Erased>, world: &World<Erased>) -> Option<Phrase> {
+    let Action::Partition { groups } = &step.action else { return None };
+    let gone = Vec::from_iter(world.machines().filter(|(_, it)| it.status() == Status::Left).map(|(node, _)| node));
+    (!gone.is_empty()).then(|| partition(groups, world.roster(), &gone).for_caption().label("network partitioned"))
 }
 
 /// The importance of an external action; `None` for a step that the simulator scheduled.
@@ -195,20 +207,6 @@ fn plain_request(action: &Action<Erased>, is_heard: bool, roster: &Roster) -> Op
     let words = beginning(&Erased::request_in_words(request, roster)?, CONTENT_CHARS_MAX);
     let template = if is_heard { "a client ^ask $1 to $0" } else { "a client ^ask $1 in vain to $0: $1 ^be down" };
     Some((None, say(template, &[&words, node]).label("request to $1")))
-}
-
-/// Those of the nodes that `node` misses which it cannot hear.
-fn absent(world: &World<Erased>, node: NodeId, is_missed: &dyn Fn(NodeId) -> bool) -> Vec<(NodeId, Absence)> {
-    let mut absent = Vec::new();
-    for (peer, machine) in world.machines().filter(|(peer, _)| *peer != node && is_missed(*peer)) {
-        match machine.status() {
-            Status::Running if world.network().is_up(peer, node) => {}
-            Status::Running => absent.push((peer, Absence::CutOff)),
-            Status::Paused => absent.push((peer, Absence::Paused)),
-            _ => absent.push((peer, Absence::Down)),
-        }
-    }
-    absent
 }
 
 fn add_columns(phrase: &mut Phrase, columns: impl Iterator<Item = &'static str>) {
@@ -410,7 +408,7 @@ impl Found {
         }
     }
 
-    /// Adds a timer that fires. If it is a timeout, the node misses the one that it has last heard from.
+    /// Adds a timer that fires. If it is a timeout, the node misses the peer that it watches.
     fn add_timer(&mut self, timeline: &Timeline<Erased>, node: NodeId, timer: &<Erased as Model>::Timer) {
         let is_forced = timeline.entry(self.frame).is_some_and(|entry| entry.line.is_some());
         let template = match (is_forced, Erased::is_timeout(timer)) {
@@ -421,12 +419,10 @@ impl Found {
         };
         let mut phrase = say(template, &[&Erased::timer_title(timer, timeline.world().roster())]).label("timer fires");
         phrase.is_trigger = is_forced;
-        let mut own = self.steps.iter().rev().filter(|it| it.step.node == Some(node));
-        let sender = own.find_map(|it| it.step.envelope.as_ref()).map(|envelope| envelope.from);
-        let item = self.add((Some(node), phrase), Source::Input, Importance::Trivial);
-        if Erased::is_timeout(timer) && !is_forced {
-            item.absent = absent(timeline.world(), node, &|peer| Some(peer) == sender);
-        }
+        let is_timeout = Erased::is_timeout(timer) && !is_forced;
+        let watched = if is_timeout { silence::watched(&self.steps, node, timer) } else { None };
+        let absent = silence::absent(&self.steps, timeline.world(), node, &|peer| Some(peer) == watched);
+        self.add((Some(node), phrase), Source::Input, Importance::Trivial).absent = absent;
     }
 
     /// Adds a step's notes, except the one with the index `described`.
@@ -453,13 +449,15 @@ impl Found {
                     continue;
                 }
                 let is_trigger = phrase.is_trigger;
+                let absent =
+                    silence::absent(&self.steps, world, node, &|peer| match (phrase.missed, phrase.args.first()) {
+                        (Missed::Leader, _) => step.key_fields.0.is_some_and(|before| before.leader == Some(peer)),
+                        (Missed::Named, Some(Arg::Nodes(named))) => named.contains(&peer),
+                        (missed, _) => missed == Missed::Anyone,
+                    });
                 let item = self.add((Some(node), phrase), Source::Note(index), importance);
                 item.note_kind = Erased::note_kind(note);
-                item.absent = absent(world, node, &|peer| match (item.phrase.missed, item.phrase.args.first()) {
-                    (Missed::Leader, _) => step.key_fields.0.is_some_and(|before| before.leader == Some(peer)),
-                    (Missed::Named, Some(Arg::Nodes(named))) => named.contains(&peer),
-                    (missed, _) => missed == Missed::Anyone,
-                });
+                item.absent = absent;
                 // With a majority in reach, the few who are missing are not the reason.
                 if item.phrase.missed == Missed::Anyone && 2 * item.absent.len() < world.roster().len() {
                     item.absent.clear();

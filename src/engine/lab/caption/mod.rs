@@ -16,6 +16,7 @@ mod outdated;
 mod picture;
 mod recorded;
 mod sequence;
+mod silence;
 pub mod statement;
 #[cfg(test)]
 mod tests;

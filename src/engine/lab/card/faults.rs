@@ -60,9 +60,14 @@ impl TableCard {
                 faults.push(format!("{title}: {}", items.join(separator)));
             }
         };
-        if self.sides.len() > 1 {
-            let side = |side: &Vec<usize>| names(side.iter().filter_map(|row| self.rows.get(*row))).join(", ");
-            add("Partition", self.sides.iter().map(side).collect(), " | ");
+        let is_there = |row: &&usize| self.rows.get(**row).is_none_or(|row| row.status != "left");
+        let side = |side: &Vec<usize>| {
+            let rows = Vec::from_iter(side.iter().filter(is_there));
+            (!rows.is_empty()).then(|| names(rows.into_iter().filter_map(|row| self.rows.get(*row))).join(", "))
+        };
+        let sides: Vec<String> = self.sides.iter().filter_map(side).collect();
+        if sides.len() > 1 {
+            add("Partition", sides, " | ");
         }
         let describe = |link: &BrokenLink| {
             let arrow = if link.is_both_ways { '↔' } else { '→' };

@@ -1,9 +1,11 @@
-//! What a protocol's assessment leaves out, because only the lab knows it: a violated invariant, lossy links, and nodes
-//! that have left. None changes the status, but a cluster with a violation or with loss is not plainly called working.
+//! What a protocol's assessment leaves out, because only the lab knows it: a violated invariant, lossy links, filters
+//! on messages, and nodes that have left. None changes the status, but a cluster with a violation, with loss or with a
+//! filter is not plainly called working.
 
 use crate::info::PropertyKind;
+use crate::lab::actions::on_link;
 use crate::model::Presentation;
-use crate::network::Options;
+use crate::network::{Options, Trap, Treatment};
 use crate::node::{NodeId, ParamSet};
 use crate::timeline::Cursor;
 use crate::view::{Assessment, HealthStatus, list_of};
@@ -31,18 +33,51 @@ pub(super) fn add<P: Presentation>(assessment: &mut Assessment, here: &Cursor<P>
             label = "Working, with loss";
         }
     }
+    match filtering(here.world()) {
+        Some(filtering) if assessment.status.needs_repair() => sentences.push(filtering),
+        // The protocol has assumed that messages arrive, and only it knows whether it can do without these.
+        Some(filtering) => {
+            label = "Uncertain";
+            "Requests may not get through".clone_into(&mut assessment.headline);
+            sentences[0] = filtering;
+        }
+        None => {}
+    }
     if let Some(title) = violated(here) {
         let violation = format!("“{title}” is violated");
         if is_working {
             label = "Unsafe";
             let headline = std::mem::replace(&mut assessment.headline, violation);
-            sentences[0] = format!("{headline}, but a request may fail or get a wrong result");
+            if is_filtered(here.world()) {
+                sentences.push("A request may fail or get a wrong result".to_owned());
+            } else {
+                sentences[0] = format!("{headline}, but a request may fail or get a wrong result");
+            }
         } else {
             sentences.push(violation);
         }
     }
     assessment.why = sentences.join(". ");
     label
+}
+
+/// The traps that keep every message of a kind from arriving, or from arriving in time.
+fn filters<P: Presentation>(world: &World<P>) -> impl Iterator<Item = &Trap<P::Message>> {
+    world.network().traps().iter().filter(|trap| trap.nth.is_none() && trap.what != Treatment::Duplicate)
+}
+
+/// Whether a filter stands. Nothing can then be promised, not even after a repair.
+pub(super) fn is_filtered<P: Presentation>(world: &World<P>) -> bool {
+    filters(world).next().is_some()
+}
+
+fn filtering<P: Presentation>(world: &World<P>) -> Option<String> {
+    let clause = |trap: &Trap<P::Message>| {
+        let verb = if trap.what == Treatment::Drop { "drops" } else { "delays" };
+        format!("{verb} every {}{}", trap.kind.word, on_link((trap.from, trap.to), world.roster()))
+    };
+    let clauses: Vec<String> = filters(world).map(clause).collect();
+    (!clauses.is_empty()).then(|| format!("The network {}", list_of(&clauses)))
 }
 
 fn departures<P: Presentation>(world: &World<P>) -> Option<String> {

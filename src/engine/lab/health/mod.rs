@@ -38,7 +38,8 @@ const WORKER_START_MS_MAX: u64 = 5_000;
 pub struct Health {
     /// What a client can expect.
     pub status: HealthStatus,
-    /// The status as readers see it. A working cluster is `Unsafe` while it violates an invariant.
+    /// The status as readers see it. A working cluster is `Unsafe` while it violates an invariant, and `Uncertain`
+    /// while every message of a kind is dropped or delayed.
     pub label: &'static str,
     /// A few words, without a full stop.
     pub headline: String,
@@ -158,10 +159,10 @@ impl HealthLog {
         if awaits_founders(scenario, here.world()) {
             assessment = HealthStatus::Recovering.because("The cluster is starting", "Not all nodes have started yet");
         }
+        let label = caveats::add(&mut assessment, here);
         if is_overdue && assessment.status == HealthStatus::Recovering {
             assessment.headline = "The recovery is overdue".to_owned();
         }
-        let label = caveats::add(&mut assessment, here);
         let last = self.entries.last().map(Arc::as_ref);
         // An external action may change only the remedy.
         let is_intervention = step.is_from_outside() && assessment.status != HealthStatus::Working;
@@ -225,7 +226,7 @@ impl Entry {
         let (text, remedy) = describe(&assessment, here);
         let health = Health {
             status,
-            label: if is_starting { "Starting" } else { label },
+            label: if is_starting && !caveats::is_filtered(here.world()) { "Starting" } else { label },
             headline: assessment.headline.clone(),
             text,
             since_ms: same.map_or(now_ms as f64, |same| same.health.since_ms),
@@ -239,11 +240,11 @@ impl Entry {
 }
 
 impl Outage {
-    /// The label of its end. A cluster that violates an invariant is not said to have recovered unharmed.
+    /// The label of its end. A cluster that violates an invariant, or whose messages are filtered, is not said to have recovered unharmed.
     fn recovery<P: Presentation>(&self, now: &Assessment, here: &Cursor<P>) -> Option<Highlight> {
         let took_ms = here.world().now_ms() - self.start_ms;
         let is_data_lost = now.lost.is_some() && now.lost != self.lost;
-        let is_safe = caveats::violated(here).is_none();
+        let is_safe = caveats::violated(here).is_none() && !caveats::is_filtered(here.world());
         (is_data_lost || (self.has_intervention && took_ms > 0 && is_safe))
             .then(|| Highlight::recovery(took_ms, is_data_lost))
     }
@@ -258,6 +259,6 @@ fn describe<P: Presentation>(assessment: &Assessment, here: &Cursor<P>) -> (Stri
         sentences.extend(warnings(world, world.roster().len()).into_iter().take(1));
     }
     let repairs = remedy::needed_repairs(here, assessment.status);
-    sentences.extend(remedy::advice(&repairs, assessment.status, world.roster()));
+    sentences.extend(remedy::advice(&repairs, assessment.status, world));
     (sentences.join(" "), repairs.first().map(|repair| Remedy::of(repair, world.roster())))
 }

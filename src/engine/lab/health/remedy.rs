@@ -4,13 +4,14 @@
 use serde::Serialize;
 
 use super::SMALL_NODES_MAX;
+use super::caveats::is_filtered;
 use super::survey::{Repair, assess};
 use crate::lab::frame::restarted;
 use crate::model::Presentation;
 use crate::node::Roster;
 use crate::timeline::Cursor;
 use crate::view::{HealthStatus, list_of};
-use crate::world::Status;
+use crate::world::{Status, World};
 
 /// A repair that the user can make.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -76,14 +77,17 @@ pub(super) fn needed_repairs<P: Presentation>(here: &Cursor<P>, status: HealthSt
 }
 
 /// The repairs as a sentence: `Heal the network and restart b to go on.`
-pub(super) fn advice<P: Presentation>(repairs: &[Repair<P>], status: HealthStatus, roster: &Roster) -> Option<String> {
-    let remedies: Vec<Remedy> = repairs.iter().map(|repair| Remedy::of(repair, roster)).collect();
+pub(super) fn advice<P: Presentation>(repairs: &[Repair<P>], status: HealthStatus, world: &World<P>) -> Option<String> {
+    let remedies: Vec<Remedy> = repairs.iter().map(|repair| Remedy::of(repair, world.roster())).collect();
     let mut clauses = Vec::new();
     for (kind, words) in [("heal", "heal the network"), ("resume", "resume "), ("restart", "restart ")] {
         let nodes: Vec<String> = remedies.iter().filter(|it| it.kind == kind).map(|it| it.node.clone()).collect();
         if !nodes.is_empty() {
             clauses.push(format!("{words}{}", list_of(&nodes)));
         }
+    }
+    if !clauses.is_empty() && is_filtered(world) {
+        clauses.push("let those messages pass".to_owned());
     }
     let mut sentence = list_of(&clauses);
     sentence.get_mut(..1)?.make_ascii_uppercase();
