@@ -378,3 +378,16 @@ fn a_caption_speaks_of_commits_only_where_one_is_awaited_and_describes_a_lie_as_
     let text = captioned("protocol itchain\nnodes a b c d\nat 1s equivocate at a\nat 3s tx mint x 1 to a\nrun 4010ms");
     assert!(text.contains("a proposes two different blocks.") && text.contains(" to b and c, but "), "{text}");
 }
+
+#[test]
+fn a_partition_names_no_node_that_has_left() {
+    let mut lab = played("protocol watercraft\nnodes A B C D\nat 3s leave D\nat 9s partition A | B C\nrun 10s");
+    let caption = table(&mut *lab, "is partitioned");
+    assert!(caption.text.starts_with("One side has A, the other B and C."), "{}", caption.text);
+}
+
+#[test]
+fn two_leaders_of_one_term_are_in_the_past_tense() {
+    let mut lab = played(include_str!("../../docs/counterexamples/itchain/vote_once.txt"));
+    assert!(headlines(&mut *lab).iter().any(|(_, it)| it.contains("both led in term")), "{:?}", headlines(&mut *lab));
+}

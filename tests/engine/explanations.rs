@@ -163,6 +163,13 @@ fn a_setting_is_named_only_if_the_failure_needs_it() {
 }
 
 #[test]
+fn a_value_that_is_not_saved_is_said_to_survive_with_the_rule() {
+    let explanation = explain(&*played(include_str!("../scenarios/paxos/r-durable-accept.txt")));
+    let instead = Vec::from_iter(explanation.chain.iter().map(|event| &*event.instead)).concat();
+    assert_eq!(instead, "With the rule on, b saves its “Accepted”, so it survives a restart.");
+}
+
+#[test]
 fn a_fork_is_described_with_who_got_which_block_and_marked_at_the_nodes_that_it_names() {
     let mut lab = played(include_str!("../scenarios/itchain/i-27-equivocation.txt"));
     let explanation = explain(&*lab);

@@ -104,6 +104,29 @@ fn a_transaction_waits_until_a_block_holds_it() {
 }
 
 #[test]
+fn a_stored_transaction_that_fails_has_no_effect() {
+    let start = "protocol itchain\nnodes A B C D\nspacing 0ms\nat 2s tx mint bob 10 to A\n";
+    let lab = played(&format!("{start}at 6s tx transfer bob ann 50 to B\nat 10s tx transfer bob ann 5 to B\nrun 20s"));
+    assert_eq!(line(&*lab, 20_000), "bob+10 stored, bob→ann no effect, bob→ann stored");
+    let shown = lab.requests(0, lab.frame_at(20_000, Unit::All)).expect("the run has requests");
+    assert!(shown.listed[1].text.ends_with("no effect (the account has less than that)."), "{shown:?}");
+
+    // A node remembers only its last eight failures, and the block has the transactions of A first.
+    let many = "at 6.5s tx transfer eve ann 1 to B\n".repeat(9);
+    let lab = played(&format!("{start}{many}at 7.5s tx mint ann 1 to A\nat 7.5s tx transfer bob ann 50 to A\nrun 20s"));
+    assert!(line(&*lab, 20_000).contains("ann+1 stored, bob→ann no effect"), "{}", line(&*lab, 20_000));
+}
+
+#[test]
+fn a_merge_does_not_call_the_value_that_wins_newer() {
+    let sets = "at 5s partition A | B C D\nat 20s set x 1 at B\nat 21s set x 2 at B\nat 22s set x 3 at A\n";
+    let mut lab = played(&format!("{WATERCRAFT}{sets}at 25s merge\nrun 60s"));
+    assert_eq!(line(&*lab, 60_000), "x=1 stored, x=2 stored, x=3 lost");
+    let headlines = Vec::from_iter(lab.over_time(0, usize::MAX).into_iter().map(|moment| moment.sentence));
+    assert!(headlines.iter().any(|it| it.contains("A merges in the values from")), "{headlines:?}");
+}
+
+#[test]
 fn a_broadcast_is_sent_and_its_text_is_shown() {
     let lines: String = (1..5).map(|number| format!("at {number}s broadcast news{number} at B\n")).collect();
     let mut lab = played(&format!("protocol pocket\nnodes A B\nspacing 0ms\n{lines}run 6s"));

@@ -39,6 +39,8 @@ pub enum Evidence {
     Applied,
     /// It has taken effect, and later states say no more about it.
     Settled,
+    /// It was carried out for good, but has failed and changed nothing. The text says why.
+    Failed(String),
     /// Something else has taken effect in its place. The text can follow "x=1 is lost:".
     Displaced(String),
 }

@@ -100,6 +100,9 @@ pub(super) fn of_value(aspect: &Aspect, own: &Option<String>, good: &Option<Stri
             ("@ wrongly ~change ~its “$0” to $1", "@ ~do not change ~its “$0”")
         }
         (Aspect::Cell { .. }, ..) => ("@ ~set ~its “$0” to $1 instead of $2", "@ ~set ~its “$0” to $2"),
+        (Aspect::Saved { .. }, None | Some(""), _) => {
+            ("@ ~do not save ~its “$0” ($2)", "@ ~save ~its “$0”, so it ^survive a restart")
+        }
         (Aspect::Saved { .. }, ..) => {
             ("@ ~do not save ~its “$0” ($2)", "@ ~save ~its “$0”, so a restart finds $2 instead of $1")
         }

@@ -35,7 +35,7 @@ pub enum RequestState {
     Done,
     /// It has a result.
     Answered,
-    /// It was turned down, or its node was down.
+    /// It was turned down, it was accepted but had no effect, or its node was down.
     Refused,
     /// It was accepted, but something else has taken effect in its place.
     Lost,
@@ -289,6 +289,7 @@ impl Call {
             _ if self.state() == RequestState::Lost && !tally.is_in_effect => (RequestState::Lost, ""),
             (Some(AnswerKind::Failed), Some(why)) => (RequestState::Lost, why.as_str()),
             (Some(AnswerKind::Failed), None) => (RequestState::Refused, answer.as_str()),
+            _ if tally.failure.is_some() => (RequestState::Refused, tally.failure.as_deref().unwrap_or_default()),
             _ if tally.is_settled || tally.is_in_effect => (RequestState::Done, ""),
             // A node that still has it, even on the disk of a crashed one, may bring it back.
             (_, Some(why)) if !tally.is_held => (RequestState::Lost, why.as_str()),
@@ -316,6 +317,9 @@ impl Call {
             RequestState::Waiting => "waiting",
             RequestState::Done => self.info.success,
             RequestState::Answered => "answered",
+            RequestState::Refused if self.sightings.iter().any(|it| matches!(it.evidence, Evidence::Failed(_))) => {
+                "no effect"
+            }
             RequestState::Refused => "refused",
             RequestState::Lost => "lost",
             RequestState::Unknown => "unknown",
@@ -344,6 +348,8 @@ struct Tally {
     is_in_effect: bool,
     /// The latest reason that a node gives for its loss.
     displaced: Option<String>,
+    /// Why it has had no effect, although it was carried out.
+    failure: Option<String>,
 }
 
 impl Tally {
@@ -358,6 +364,10 @@ impl Tally {
                 Evidence::Absent => {}
                 Evidence::Held => tally.is_held = true,
                 Evidence::Settled => tally.is_settled = true,
+                Evidence::Failed(why) => {
+                    tally.is_settled = true;
+                    tally.failure = Some(why.clone());
+                }
                 Evidence::Applied => {
                     tally.applied += 1;
                     tally.is_in_effect |= is_up(*node);

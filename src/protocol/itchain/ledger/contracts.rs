@@ -44,19 +44,20 @@ pub struct WorldState {
 impl WorldState {
     /// Executes a block's transactions in order and returns how many failed. A failure does not affect the others.
     pub fn execute(&mut self, block: &Block) -> usize {
-        let mut failed = 0;
+        let failures = self.apply(block);
+        self.failures.extend(&failures);
+        let surplus = self.failures.len().saturating_sub(FAILURES_MAX);
+        self.failures.drain(..surplus);
+        failures.len()
+    }
+
+    /// Executes a block's transactions, and returns all that failed without remembering them.
+    pub(crate) fn apply(&mut self, block: &Block) -> Vec<(TransactionId, ContractError)> {
         if let Some(change) = Change::in_block(block) {
             self.members.apply(change);
         }
-        for transaction in block.transactions.iter().filter(|transaction| transaction.is_of_client()) {
-            if let Err(failure) = self.invoke(&transaction.call) {
-                self.failures.push((transaction.id, failure));
-                failed += 1;
-            }
-        }
-        let surplus = self.failures.len().saturating_sub(FAILURES_MAX);
-        self.failures.drain(..surplus);
-        failed
+        let of_clients = block.transactions.iter().filter(|transaction| transaction.is_of_client());
+        of_clients.filter_map(|transaction| Some((transaction.id, self.invoke(&transaction.call).err()?))).collect()
     }
 
     /// The accounts with their balances, in order.

@@ -481,7 +481,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::Forges { to } => say("@ ~send a forged message to $0", &[to]),
 
         Note::TwoLeaders { one, other, term } => {
-            say("$0 and $1 both *lead in term $2", &[one, other, &shown(term)]).label("two leaders")
+            say("$0 and $1 both led in term $2", &[one, other, &shown(term)]).label("two leaders")
         }
         Note::NobodyDecides { leader: None } => say("there ^be no leader, so no block ^can be agreed on", &[]),
         Note::NobodyDecides { leader: Some(leader) } => {

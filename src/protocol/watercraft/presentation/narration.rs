@@ -220,9 +220,13 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::ReturnsKeys(host) => {
             say("@ ~send the missing changes to host $0", &[host]).plainly("@ ~send host $0 the values that it ^lack")
         }
-        Note::RecoversKeys(from) => {
-            say("@ ~recover missing changes from $0", &[from]).plainly("@ ~take over newer values from $0")
-        }
+        Note::RecoversKeys(from) => say("@ ~recover missing changes from $0", &[from]).plainly(
+            if state.is_some_and(|state| state.register.has_versions()) {
+                "@ ~merge in the values from $0. for each key, the higher version ^win, not the later change"
+            } else {
+                "@ ~take over the keys from $0 that ~it ~lack"
+            },
+        ),
         Note::Refuses => say("@ ~refuse a request", &[]),
 
         Note::TwoHosts { one, one_host, other, other_host } => {
