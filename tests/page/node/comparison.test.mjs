@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { contrastsOf } from '../../../www/run/failure/comparison.js';
+import { contrastsOf, unshared } from '../../../www/run/failure/comparison.js';
 import { describeCuts } from '../../../www/view/parts/cuts.js';
 import { openLab } from '../../support/core.mjs';
 
@@ -21,6 +21,7 @@ test('two branches are compared from their fork, by the events that only one of 
   assert.deepEqual([first?.timeMs, first?.frames], [10_010, conduct]);
   assert.match(first?.sentences.join(' | ') ?? '', /votes for Aïcha.* \| .*refuses to vote for Aïcha/);
   assert.match(second?.sentences[0]?.join() ?? '', /^Aïcha .*lead/);
+  assert.equal(second?.isShifted, false);
   assert.equal(later.at(-1)?.timeMs, Math.min(...before.branches.map(({ endMs }) => endMs)));
   const alike = contrastsOf(lab, [0, 0], [1, 1]);
   assert.deepEqual(
@@ -29,6 +30,13 @@ test('two branches are compared from their fork, by the events that only one of 
     'events common to both are omitted',
   );
   lab.dispose();
+});
+
+test('an event that both branches have a few milliseconds apart belongs to neither alone', () => {
+  const events = (...all) => all.map(([timeMs, sentence]) => ({ timeMs, sentence }));
+  const own = events([10_041, 'C picks B'], [10_070, 'D picks B'], [10_080, 'D picks B'], [12_000, 'B leads']);
+  const others = events([10_038, 'C picks B'], [10_072, 'D picks B'], [19_000, 'B leads']);
+  assert.deepEqual(unshared(own, others), [own.slice(2), others.slice(2)]);
 });
 
 test('a comparison with too many key moments says where it is truncated', async () => {

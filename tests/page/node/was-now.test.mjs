@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareLists } from '../../../www/view/parts/was-now.js';
+import { compareLists, listOf } from '../../../www/view/parts/was-now.js';
 
 /** @param {string} before @param {string} now */
 function compared(before, now) {
@@ -28,4 +28,14 @@ test('a list diff shows additions and removals in order', () => {
 test('lists that are too long to diff are shown whole', () => {
   const [one, other] = ['a', 'b'].map((message) => Array.from({ length: 300 }, (_, index) => `${message}${index}`));
   assert.equal(compareLists(one ?? [], other ?? []).length, 600);
+});
+
+test('an item that only moves out of view is not struck out', () => {
+  const marked = (was, text, values) =>
+    listOf({ was, text, values: values.split(' '), tone: '', isChanged: true })
+      .map(({ word, kind }) => `${{ same: '', gone: '-', new: '+' }[kind]}${word}`)
+      .join(' ');
+  assert.equal(marked('a b c', '…1 b c d', 'a b c d'), '…1 b c +d');
+  assert.equal(marked('…1 b c d', '…2 c d e', 'a b c d e'), '…2 c d +e');
+  assert.equal(marked('…1 b c d', '…1 b c e', 'a b c e'), '…1 b c -d +e');
 });

@@ -8,12 +8,32 @@ import { keysUpTo } from '../time/marks.js';
 
 /**
  * A pair of frames, one per branch, and the events unique to each. `unlistedFromMs` is set on the last pair if there
- * were too many key moments to examine from that time on.
- * @typedef {{timeMs: number, frames: number[], sentences: string[][], unlistedFromMs?: number}} Contrast
+ * were too many key moments to examine from that time on. `isShifted` says that the other branch has each of
+ * these events too, a little earlier or later.
+ * @typedef {{timeMs: number, frames: number[], sentences: string[][], unlistedFromMs?: number, isShifted?: boolean}} Contrast
  */
 
 /** How many key moments of each branch are examined after the first difference. */
 const KEYS_MAX = 200;
+/** After a fork, the branches draw other delays. An event that comes at most this much later is still the same one. */
+const SHIFT_MS_MAX = 1_000;
+
+/**
+ * The events of each branch that the other does not have at about the same time.
+ * @template {{timeMs: number, sentence: string}} T
+ * @param {T[]} own - in the order of time
+ * @param {T[]} others - likewise
+ * @returns {T[][]}
+ */
+export function unshared(own, others) {
+  const left = [...others];
+  const onlyOwn = own.filter(({ timeMs, sentence }) => {
+    const twin = left.findIndex((it) => it.sentence === sentence && Math.abs(it.timeMs - timeMs) <= SHIFT_MS_MAX);
+    if (twin >= 0) left.splice(twin, 1);
+    return twin < 0;
+  });
+  return [onlyOwn, left];
+}
 
 /**
  * Runs a query on each branch, then restores the current position.
@@ -54,19 +74,25 @@ export function contrastsOf(lab, branches, conduct) {
     sentences: steps.map((step) => (step ? [step.sentence] : [])),
   };
   const unknownMs = Math.min(...sides.map(({ keys }) => keys[KEYS_MAX - 1]?.timeMs ?? Infinity));
+  const [own = [], others = []] = sides.map(({ keys }, side) =>
+    keys.filter(({ frame }) => frame > (divergence.frames[side] ?? 0)),
+  );
   /** @type {Map<number, string[][]>} */
   const byTime = new Map([[endMs, [[], []]]]);
-  for (const [side, { keys }] of sides.entries()) {
-    for (const { frame, timeMs, sentence } of keys) {
-      if (frame <= (divergence.frames[side] ?? 0) || timeMs > endMs || timeMs >= unknownMs) continue;
+  for (const [side, events] of [own, others].entries()) {
+    for (const { timeMs, sentence } of events) {
+      if (timeMs > endMs || timeMs >= unknownMs) continue;
       if (!byTime.has(timeMs)) byTime.set(timeMs, [[], []]);
       byTime.get(timeMs)?.[side]?.push(sentence);
     }
   }
+  const unique = unshared(own, others).flat();
   const times = [...byTime]
     .map(([timeMs, both]) => ({
       timeMs,
       sentences: both.map((own, side) => own.filter((words) => !both[1 - side]?.includes(words))),
+      // Such a moment stays in the list, because links store an index into that.
+      isShifted: !unique.some((event) => event.timeMs === timeMs),
       ...(timeMs >= unknownMs ? { unlistedFromMs: unknownMs } : {}),
     }))
     .filter(({ timeMs, sentences }) => timeMs === endMs || sentences.flat().length > 0)

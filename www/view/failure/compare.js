@@ -226,7 +226,7 @@ function drawMoments(list, data, send) {
     moments,
     (_, index) => index,
     () => h('li', {}, h('button', { type: 'button' }, h('i'), h('span'), h('small'))),
-    (item, { timeMs, frames, sentences, unlistedFromMs }, index) => {
+    (item, { timeMs, frames, sentences, unlistedFromMs, isShifted }, index) => {
       const go = onPress(/** @type {HTMLElement} */ (item.firstElementChild), send, { do: 'compare-at', at: index });
       const [here = '', there = ''] = sentences.map(
         (own) => own.slice(0, SENTENCES_MAX).join(' ') + moreOf(own, SENTENCES_MAX),
@@ -235,12 +235,15 @@ function drawMoments(list, data, send) {
       const cut = unlistedFromMs === undefined ? '' : ` Differences from ${clock(unlistedFromMs)} on are not listed.`;
       const first = index === data.first ? 'The two runs first differ here.' : '';
       const [event, detail] = splitStep(here);
+      const where = isShifted
+        ? 'In both runs, at slightly different times.'
+        : `At this time, only in “${sides[here === '' ? 1 : 0]?.name}”.`;
       const texts = isStepwise
         ? [String(index + 1), event, violation ? `“${violation.title}” is violated.` : first || detail]
         : here === '' && there === ''
           ? [clock(timeMs), `The last moment that both runs reach.${cut}`, '']
           : here === '' || there === ''
-            ? [clock(timeMs), here || there, `Only in “${sides[here === '' ? 1 : 0]?.name}”.`]
+            ? [clock(timeMs), here || there, where]
             : [clock(timeMs), here, `${sides[1]?.name}: ${there}`];
       for (const [part, text] of texts.entries()) setText(/** @type {Element} */ (go.children[part]), text);
       setAttribute(item, 'aria-current', index === at);

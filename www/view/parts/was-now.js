@@ -15,6 +15,8 @@ const WORDS_FIRST = 3;
 const WORDS_LAST = 5;
 /** Longer lists are not diffed item by item. */
 const COMPARED_MAX = 200;
+/** The text of a long list may start with the number of items that it omits. */
+const OMITTED = /^…\d+$/;
 
 /**
  * @param {Cell} cell
@@ -73,13 +75,18 @@ function wordOf({ word: whole, kind }) {
  * @param {Cell} cell
  * @returns {MarkedWord[] | null}
  */
-function listOf({ text, was, values, tone, isChanged }) {
+export function listOf({ text, was, values, tone, isChanged }) {
   // A value that contains a space is indistinguishable from two values.
   if (tone !== '' || values.some((value) => value.includes(' '))) return null;
   const now = wordsOf(text);
   if (isChanged && was !== null && was !== '') {
     const before = wordsOf(was);
-    return before.length + now.length > 2 ? compareLists(before, now) : null;
+    if (before.length + now.length <= 2) return null;
+    const [first = '', ...latest] = now;
+    if (!OMITTED.test(first) || values.includes(first)) return compareLists(before, now);
+    // An item that has only moved out of view is not gone, and the count of those is no item.
+    const compared = before.filter((word) => !OMITTED.test(word) && (latest.includes(word) || !values.includes(word)));
+    return [{ word: first, kind: 'same' }, ...compareLists(compared, latest)];
   }
   return now.length > 2 && !isChanged ? now.map((word) => ({ word, kind: 'same' })) : null;
 }
