@@ -34,7 +34,7 @@ import { explaining } from './explaining.js';
 import { RULE_RESULTS, SCENARIOS, TOURS, fetchFile } from './files.js';
 import { pluginFor } from './plugins.js';
 import { hasRecording, isScript, nodesOf } from './script-text.js';
-import { linesWithout, parserOf, textOf } from './script.js';
+import { DEFAULT_SEED, linesWithout, parserOf, textOf } from './script.js';
 import { LOAD_TIMEOUT_MS, withTimeout } from './engine-error.js';
 import { withCrashGuard } from './crash-guard.js';
 
@@ -51,7 +51,7 @@ export { pluginSource } from './plugins.js';
  * @property {'workers' | 'in-page'} [engine]
  * @property {string | import('./plugins.js').Plugin} [core] - the URL of the glue of a module that was built with
  *   `export_wasm!`, or a plug-in
- * @property {string} [seed]
+ * @property {string} [seed] - used unless the script sets one
  * @property {string} [transport] - overrides the script's transport
  * @property {string | null} [settings] - the settings recorded in a link or saved run
  * @property {AbortSignal} [signal]
@@ -178,7 +178,7 @@ async function openWith(script, options) {
   // first. Other protocols run ahead of their workers, and need no hosts without them.
   const isTrusted = !own && !plugin?.source.from;
   const isRemote = !isTrusted || (options.engine !== 'in-page' && nodesOf(text).length <= WORKERS_MAX);
-  const create = () => new loaded.glue.Core(restored.script, options.seed, isRemote);
+  const create = () => new loaded.glue.Core(restored.script, options.seed?.trim() || DEFAULT_SEED, isRemote);
   const core = await (async () => guarded(() => withCrashGuard(create, onBreak)))().catch(async (error) => {
     throw error instanceof LabError ? new LabError(await withShipped(error.detail)) : error;
   });

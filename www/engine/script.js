@@ -43,3 +43,14 @@ export const actionsIn = ({ lines }) => lines.flatMap(({ action }) => action ?? 
 
 /** The script that consists of these lines. @param {{text: string}[]} lines */
 export const textOf = (lines) => lines.map(({ text }) => text).join('\n');
+
+/** The seed of a script that sets none. The command line has the same, so every reader gets the author's run. */
+export const DEFAULT_SEED = '1';
+
+/**
+ * Whether a run's script alone gives its seed. A saved run or the element's attribute can set another.
+ * @param {Pick<import('./messages.js').Setup, 'seed' | 'parsed'>} setup
+ */
+export function hasScriptsSeed({ seed, parsed }) {
+  return seed === DEFAULT_SEED || lineOf(parsed, 'seed') !== undefined;
+}

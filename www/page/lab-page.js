@@ -132,7 +132,7 @@ async function showRun() {
   if (lab !== shown().lab) return;
   run.scenario ??= scenarioOf(catalog, run, lab.setup);
   library.showTitle();
-  drawSettings(lab, run.scenario);
+  drawSettings(lab);
   enableHeader();
 }
 

@@ -1,10 +1,9 @@
 /** The settings that open another run: protocol, transport, number of nodes and seed. */
 
 import { byId } from './by-id.js';
-import { OWN } from './runs/runs.js';
 import { showsTrace } from '../element/scene.js';
-import { withTransport } from '../engine/script-text.js';
-import { lineOf, linesWithout, textOf } from '../engine/script.js';
+import { withLine, withTransport } from '../engine/script-text.js';
+import { hasScriptsSeed, lineOf, linesWithout, textOf } from '../engine/script.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Setup} Setup */
@@ -35,7 +34,9 @@ export function listenToSettings(page) {
   on('transport', 'change', (lab) => setTransport(page, lab.setup));
   on('reroll', 'click', ({ setup }) => {
     const { scenario, isEdited } = page.runs.shown();
-    page.navigation.open(madeOf(scenario, setup, ['seed', 'table']), {
+    // The script gets the seed, so that it gives this run wherever it is copied to.
+    const seed = String(crypto.getRandomValues(new Uint32Array(1))[0]);
+    page.navigation.open(withLine(madeOf(scenario, setup, ['table']), 'seed', seed), {
       scenario,
       isEdited,
       startAt: startOf(scenario, setup.cast),
@@ -43,11 +44,11 @@ export function listenToSettings(page) {
   });
 }
 
-/** @param {Lab} lab @param {string} id - its scenario's */
-export function drawSettings(lab, id) {
+/** @param {Lab} lab */
+export function drawSettings(lab) {
   const { setup } = lab;
   const isTrace = showsTrace(lab);
-  showSeed(setup, id);
+  showSeed(setup);
   for (const tool of ['nodes-tool', 'seed-tool']) byId(tool).hidden = isTrace;
   field('nodes').value = String(namesOf(lab).length);
   byId('protocol-tool').hidden = setup.protocols.length < 2 || isTrace;
@@ -61,13 +62,12 @@ export function drawSettings(lab, id) {
   );
 }
 
-/** @param {Setup} setup @param {string} id - the scenario's id */
-function showSeed({ seed, seedWasDrawn, parsed }, id) {
+/** @param {Setup} setup */
+function showSeed(setup) {
   const seedOutput = byId('seed');
-  seedOutput.textContent = seed;
-  if (seedWasDrawn) seedOutput.title = 'Chosen at random for this run';
-  else if (lineOf(parsed, 'seed')) seedOutput.title = 'Set by the script';
-  else seedOutput.title = id === '' || id === OWN ? 'Set by the link' : 'The same for everyone who opens this scenario';
+  seedOutput.textContent = setup.seed;
+  if (lineOf(setup.parsed, 'seed')) seedOutput.title = 'Set by the script';
+  else seedOutput.title = hasScriptsSeed(setup) ? 'The default, which is the same for everyone' : 'Set by the saved run';
 }
 
 /**
@@ -78,7 +78,7 @@ function showSeed({ seed, seedWasDrawn, parsed }, id) {
  */
 function madeOf(scenario, { parsed }, omitted = []) {
   return scenario === ''
-    ? `title Free play\n${textOf(linesWithout(parsed, ['title', 'seed', 'run', 'expect', 'verdict', 'at', 'every', 'table']))}`
+    ? `title Free play\n${textOf(linesWithout(parsed, ['title', 'run', 'expect', 'verdict', 'at', 'every', 'table']))}`
     : textOf(linesWithout(parsed, omitted));
 }
 

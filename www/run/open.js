@@ -74,9 +74,6 @@ import { fullIds } from './saved/short-id.js';
  * @property {import('./saved/journal.js').Traces | null} traces - the branch metadata of a restored run
  */
 
-/** The default seed of built-in scenarios, so that everyone sees the same frames. */
-export const CATALOGUE_SEED = '1';
-
 /**
  * @param {Wanted} given
  * @param {AbortSignal} signal
@@ -187,9 +184,8 @@ async function openPlain(engine, wanted, signal) {
   const isFromCatalogue = wanted.text === null && !wanted.src && wanted.scenario;
   // A custom core may play a built-in scenario differently.
   const script = isFromCatalogue && wanted.core ? withoutTables(text) : text;
-  const seed = wanted.seed ?? (isFromCatalogue ? CATALOGUE_SEED : null);
   const over = wanted.transport ? { transport: wanted.transport } : {};
-  const options = engineOptions({ ...wanted, seed, engine: wanted.isRealTime ? 'in-page' : wanted.engine }, signal);
+  const options = engineOptions({ ...wanted, engine: wanted.isRealTime ? 'in-page' : wanted.engine }, signal);
   const switches = [...wanted.rules.matchAll(/([\w-]+)(?::(on|off))?/g)];
   const off = switches.flatMap(([, id = '', state]) => (state === 'off' ? id : []));
   // Each switch is otherwise a step, which the number of a frame counts.

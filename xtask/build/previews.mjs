@@ -12,7 +12,7 @@ import { LIST } from './scenarios.mjs';
 import { ROOT, announced } from '../shell.mjs';
 import { columnsAt } from '../../www/element/table/columns.js';
 import { parserOf } from '../../www/engine/script.js';
-import { CATALOGUE_SEED } from '../../www/run/open.js';
+import { DEFAULT_SEED } from '../../www/engine/script.js';
 import { cellsOf } from '../../www/text/tables.js';
 
 /** @typedef {import('../../www/element/shell/preview.js').Preview} Preview */
@@ -63,7 +63,7 @@ async function writePreviews(keys) {
     const plugin = isShipped(protocol) && (plugins[protocol] ??= await openShipped(protocol));
     const glue = plugin ? plugin.glue : await openBuiltIn(coreOf(text));
     try {
-      const core = new glue.Core(text, CATALOGUE_SEED, false);
+      const core = new glue.Core(text, DEFAULT_SEED, false);
       files.set(id, JSON.stringify({ script: text, tables: previewsOf(core, glue) }).padEnd(BYTES_MIN));
       core.free();
     } catch (thrown) {

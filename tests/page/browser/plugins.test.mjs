@@ -129,7 +129,6 @@ eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', a
   const shown = () => ask(page, ({ lab }) => [lab.status().frame, lab.frame().rows[0].status, lab.setup.core.js]);
   await poll(shown).deepEqual([frame, 'crashed', good]);
 
-  // The seed is random, and a split vote has no Vote message. Every run has a RequestVote.
   const bad = good.replace('if (s.vote &&', 'if (s.votes.length &&');
   const line = bad.split('\n').findIndex((one) => one.includes('s.votes')) + 1;
   await edit(page, bad);

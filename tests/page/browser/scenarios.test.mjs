@@ -30,7 +30,7 @@ const FIRST_ACTION = '.head-offers > button';
 eachBrowser('an invalid script is reported with line and column, and the run is kept', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
-  const before = await ask(page, (element) => element.lab?.setup.seed);
+  await ask(page, ({ lab }) => void (window.before = lab));
   await openEditor(page);
   await untilInShadow(page, '#code >>> .cm-content');
   await write(page, 'protocol watercraft\nnodes a b c\nat 1s crsh a\n');
@@ -39,8 +39,8 @@ eachBrowser('an invalid script is reported with line and column, and the run is 
     assert.match(diagnostic, /Line 3, column \d+/);
     assert.match(diagnostic, /crash/);
   });
-  const after = await ask(page, (element) => element.lab?.setup.seed);
-  assert.equal(after, before);
+  const isSameRun = await ask(page, ({ lab }) => lab === window.before);
+  assert.ok(isSameRun);
   await write(page, 'title Three\nprotocol watercraft\nnodes a b c\nat 1s crash a\n');
   await page.locator('#run').click();
   await until(page, (element) => element.lab?.setup.title === 'Three');
@@ -298,7 +298,7 @@ eachBrowser.slow('a scenario without a seed runs the same for every user, and ca
       await ask(page, async (element) => {
         await element.pause();
         const end = await element.lab?.finish();
-        return [element.lab?.setup.seedWasDrawn, end?.frames, await element.lab?.chain()];
+        return [element.lab?.setup.seed, end?.frames, await element.lab?.chain()];
       }),
     );
     if (reader === 'one') {
@@ -310,12 +310,12 @@ eachBrowser.slow('a scenario without a seed runs the same for every user, and ca
     );
     await page.locator('#set-up').click();
     await page.locator('#reroll').click();
-    await until(page, (element) => element.lab?.setup.seedWasDrawn);
-    await poll(shownSeed).notEqual('1');
+    const seed = await poll(shownSeed).notEqual('1');
+    await poll(() => ask(page, ({ lab }) => lab.setup.script)).match(new RegExp(`^seed +${seed}$`, 'm'));
     const chosen = await page.$eval('#scenario', (menu) => /** @type {HTMLElement} */ (menu).dataset['id']);
     assert.equal(chosen, id);
   }
-  assert.equal(seeds[0]?.[0], false);
+  assert.equal(seeds[0]?.[0], '1');
   assert.deepEqual(seeds[0], seeds[1]);
 });
 

@@ -1,9 +1,12 @@
-// Opening a link to a distant moment reports progress and can be cancelled.
+// Opening a run: its seed, its first moment, and a long replay that reports progress and can be cancelled.
 //
 // Needs: raft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { captureRun } from '../../../www/run/saved/capture.js';
+import { captureLink } from '../../../www/run/saved/capture-link.js';
+import { readRecord } from '../../../www/run/saved/record.js';
 import { writeLink } from '../../../www/run/saved/link.js';
 import { openWanted } from '../../../www/run/open.js';
 import { RAFT, openLab } from '../../support/core.mjs';
@@ -54,4 +57,27 @@ test('start-at takes every kind of moment, and refuses a number without a unit',
   assert.ok((await frameAt('opening')) < atThree && atThree < (await frameAt('end')));
   await assert.rejects(frameAt('3y'), /Invalid start-at “3y”/);
   await assert.rejects(frameAt('3'), /write start-at="3s" for seconds, or frame="3" for a frame/);
+});
+
+test('a script without a seed has seed 1, unless the element or a saved run gives another', async () => {
+  const nothing = { scenario: null, src: null, seed: null, transport: null, engine: null, past: null, frame: null };
+  const open = async (given) => {
+    const wanted = { ...nothing, rules: '', startAt: '', fragment: '', opener: { openLab }, ...given };
+    return (await openWanted(wanted, new AbortController().signal)).lab;
+  };
+  const text = 'protocol raft\nnodes a b c\nrun 2s\n';
+  const seeded = await open({ text, seed: '77' });
+  const { record } = readRecord(captureRun(seeded, { isFree: false, address: '' }).text);
+  const labs = [
+    await open({ text }),
+    await openLab(text),
+    await open({ text: `${text}seed 5\n` }),
+    seeded,
+    await open({ text, past: { record: Promise.resolve(record), refuse: assert.fail } }),
+    await open({ text, fragment: await captureLink(seeded, { unit: 'key', isFree: false, tab: '' }) }),
+  ];
+  assert.deepEqual(
+    labs.map(({ setup }) => setup.seed),
+    ['1', '1', '5', '77', '77', '77'],
+  );
 });

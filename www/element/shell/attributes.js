@@ -145,7 +145,7 @@ export const WORDS = {
   seed: {
     values: 'string | number',
     words:
-      'The random seed, unless the script sets one. Defaults to 1 for a `scenario`, so every reader sees the same run.',
+      'The random seed, unless the script sets one. Defaults to 1, as in the command line, so every reader sees the same run.',
   },
   transport: {
     values: "'direct' | 'sockets'",

@@ -5,7 +5,7 @@
 import { STAGING } from './question.js';
 import { createTourCard } from './tour-card.js';
 import { withTimeout } from '../../engine/engine-error.js';
-import { CATALOGUE_SEED, loadEngine, notFound, wantedScript } from '../../run/open.js';
+import { loadEngine, notFound, wantedScript } from '../../run/open.js';
 import { chapterIndex, findTour, guideAddress, splitAddress } from '../../run/address.js';
 import { scriptOf } from '../../run/guides/chapter.js';
 import { fetchCss, lazySheet } from '../../view/css.js';
@@ -58,7 +58,7 @@ export async function openChapter(host, options, signal) {
   places.set(host, { ...place, focus: null });
   const chapter = /** @type {Tour['chapters'][number]} */ (tour.chapters[place.at]);
   // A chapter's text only matches its own run, so ignore the attributes that would change it.
-  const own = { text: null, src: null, transport: null, rules: '', frame: null, fragment: '', seed: CATALOGUE_SEED };
+  const own = { text: null, src: null, transport: null, rules: '', frame: null, fragment: '', seed: null };
   const wanted = { ...options.wanted, ...own, scenario: chapter.scenario, startAt: chapter.at };
   const text = scriptOf(await wantedScript(engine, wanted, signal), chapter, tour.title);
   /** @type {import('./tour-card.js').Owner['turn']} */

@@ -40,17 +40,17 @@ export function createProgress({ script, lab, isShown, showError }) {
 
   /**
    * Finds the frame that the caret's line produces, using a temporary lab.
-   * @returns {Promise<{startAt: string, seed: string | null} | null>} null if the line never runs
+   * @returns {Promise<{startAt: string} | null>} null if the line never runs
    */
   async function upToCaret() {
     const { openLab } = await loadEngine();
     const trial = await openLab(script.text(), { engine: 'in-page', core: pageCore() });
     const line = lineOfCaret(trial);
     const isDone = line !== undefined && (await toLine(trial, line, new AbortController().signal));
-    const [{ frame }, { seed, seedWasDrawn }] = [trial.status(), trial.setup];
+    const { frame } = trial.status();
     trial.dispose();
-    if (line === undefined) return { startAt: '', seed: null };
-    if (isDone) return { startAt: `frame ${frame}`, seed: seedWasDrawn ? seed : null };
+    if (line === undefined) return { startAt: '' };
+    if (isDone) return { startAt: `frame ${frame}` };
     showError({ message: `Line ${line} is never executed in this run.`, detail: null });
     return null;
   }

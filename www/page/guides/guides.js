@@ -12,7 +12,7 @@ import { STAGING } from '../../element/tour/question.js';
 import { isStill } from '../../element/scene.js';
 import { chapterIndex, findTour, guideAddress, splitAddress } from '../../run/address.js';
 import { freePlayFrom } from '../../run/guides/free-play.js';
-import { CATALOGUE_SEED, messageOf, notFound } from '../../run/open.js';
+import { messageOf, notFound } from '../../run/open.js';
 import { awaitedRole } from '../../run/request-defaults.js';
 import { placeInTour } from '../../run/guides/tour-progress.js';
 
@@ -111,7 +111,7 @@ async function placeOf(run, { chapters }) {
  */
 async function openWithCard({ runs, navigation }, script, options, showCard) {
   const before = runs.shown();
-  const run = navigation.open(script, { ...options, seed: CATALOGUE_SEED, isNext: before.guide !== null });
+  const run = navigation.open(script, { ...options, isNext: before.guide !== null });
   for (const name of ['autoplay', 'data-tool']) run.element.removeAttribute(name);
   // The card may come after the run has opened.
   run.element.setAttribute('view', 'table');

@@ -21,7 +21,7 @@ import { FIRST_LESSON } from '../runs/routes.js';
 import { OWN } from '../runs/runs.js';
 import { entryOf, screenOf } from '../runs/screens.js';
 import { freePlayScript, openCluster } from '../settings.js';
-import { CATALOGUE_SEED } from '../../run/open.js';
+import { hasScriptsSeed } from '../../engine/script.js';
 
 /** @typedef {import('../runs/runs.js').Run} Run */
 /**
@@ -102,7 +102,7 @@ export class LibraryMenu {
     const found = (await catalog.listing).find((one) => one.id === id);
     if (found?.story || id === FIRST_LESSON.scenario) return location.assign(`#${id}`);
     const script = found?.text ?? freePlayScript(runs.shown().element.lab?.setup);
-    navigation.open(script, { scenario: id, seed: found ? CATALOGUE_SEED : null });
+    navigation.open(script, { scenario: id });
   }
 }
 
@@ -123,8 +123,9 @@ export function scenarioOf({ listed: scenarios }, { isEdited, element }, setup) 
 /** The id of a run's scenario if it is unmodified, or ''. @param {import('./catalog.js').Catalog} catalog @param {Run} run */
 export function plainScenario(catalog, { scenario, isEdited, element }) {
   // A different seed or transport, or a tour's rules, count as modifications.
-  const { script, seedWasDrawn } = element.lab?.setup ?? {};
-  const isListed = !seedWasDrawn && catalog.listed.some(({ id, text }) => id === scenario && text === script);
+  const setup = element.lab?.setup;
+  const isListed =
+    setup && hasScriptsSeed(setup) && catalog.listed.some(({ id, text }) => id === scenario && text === setup.script);
   const isPlain = isListed && !isEdited && !element.hasActions && element.branch === 0;
   return isPlain ? (scenario ?? '') : '';
 }

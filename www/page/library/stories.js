@@ -11,7 +11,7 @@ import { inRun } from '../in-run.js';
 import { BROKEN } from '../runs/routes.js';
 import { hasWork } from '../runs/runs.js';
 import { entryOf, screenOf, setScreen } from '../runs/screens.js';
-import { CATALOGUE_SEED, loadEngine, messageOf } from '../../run/open.js';
+import { loadEngine, messageOf } from '../../run/open.js';
 import { setAttribute, setText, show } from '../../view/dom.js';
 
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'warn'>} Page */
@@ -51,7 +51,7 @@ export async function openBroken({ runs, navigation, catalog, warn }, id) {
     const keywords = lab.setup.parsed.lines.map(({ keyword }) => keyword);
     lab.dispose();
     if (before !== runs.shown()) return;
-    const options = { scenario: id + BROKEN, seed: CATALOGUE_SEED, isInPlace: true };
+    const options = { scenario: id + BROKEN, isInPlace: true };
     const run = navigation.open(script, scenario.story ? options : { ...options, startAt: 'first-failure' });
     if (scenario.story) openAtOwnTables(run.element, keywords);
     setScreen(run, 'story');

@@ -70,7 +70,7 @@ export function warningsOf(lab) {
  * @param {{plugin: Plugin, script?: string, seed?: string, signal: AbortSignal}} run
  * @param {(lab: Lab) => T | Promise<T>} use
  */
-export async function withLab({ plugin, script = '', seed = '1', signal }, use) {
+export async function withLab({ plugin, script = '', seed, signal }, use) {
   const lab = await (await loadEngine()).openLab(script, { engine: 'in-page', core: plugin, seed, signal });
   try {
     return await use(withJournal(lab));
