@@ -555,10 +555,17 @@ export class ConsensusLab extends withProperties(Base) {
   /**
    * Returns a URL that opens the run at the current frame.
    * @param {string} [base] - the URL of a page whose element has `hash="own"`
+   * @param {{source?: boolean}} [options] - whether it contains the source of a JavaScript plug-in
    */
-  async toURL(base = location.href) {
+  async toURL(base = location.href, { source = true } = {}) {
     await this.#ready.promise;
-    return base.replace(/#.*$/, '') + ((await this.#stage?.link()) ?? '');
+    return base.replace(/#.*$/, '') + ((await this.#stage?.link(source)) ?? '');
+  }
+
+  /** The URL fragment that the element writes to the address bar for the current frame. For pages that store runs. */
+  async toAddress() {
+    await this.#ready.promise;
+    return (await this.#stage?.address()) ?? '';
   }
 }
 

@@ -82,6 +82,43 @@ test('format 3 carries the source, and nothing else passes for it', async () => 
   await assert.rejects(openLab(POKE, { core: { js: js.padEnd(1_600_000) } }), /larger than 1536 KiB/);
 });
 
+test('a link without the source opens only with the same code, also if it compares branches', async () => {
+  const js = toy('s.n += 1 /* homework */');
+  const { lab } = await stored(POKE, { js });
+  for (const comparison of [null, { a: 0, b: 0, at: 0 }]) {
+    const { kept } = await readLink(await captureLink(lab, VIEW, comparison, { hasSource: false }));
+    assert.doesNotMatch(JSON.stringify(kept), /homework/);
+    const same = { js };
+    assert.equal(restorePlugin(kept.plugin, same), same);
+    for (const other of [undefined, { js: `${js} ` }, { wasm: new TextEncoder().encode(js) }])
+      assert.throws(() => restorePlugin(kept.plugin, other), /does not contain the source of “toy”/);
+  }
+});
+
+test('links and saved runs have the positions of a source map, and none of its files', async () => {
+  const positions = { version: 3, sources: ['配置.json'], mappings: 'AAAA' };
+  const json = JSON.stringify({ ...positions, sourcesContent: ['{"token": "secret"}'], names: ['secret'] });
+  const base64 = (text) => Buffer.from(text).toString('base64');
+  const comment = (text) => `sourceMappingURL=data:application/json;base64,${base64(text)}`;
+  const [full, bare] = [comment(json), comment(JSON.stringify(positions))];
+  const quoted = 'const mark = "//# sourceMappingURL=data:text/plain,x";';
+  for (const [end, expected] of [
+    [`//# ${full}\n`, `//# ${bare}\n`],
+    [`//# ${bare}\n`, `//# ${bare}\n`],
+    [`/*# ${full} */\n// typed later\n; //@ ${full}`, `/*# ${bare} */\n// typed later\n; //@ ${bare}`],
+    [`//# sourceMappingURL=data:application/json;charset=utf-8,${encodeURIComponent(json)}`, `//# ${bare}`],
+    [`//# ${full.slice(0, -12)}\n// damaged`, '\n// damaged'],
+    [quoted, quoted],
+  ]) {
+    const own = { js: `${toy('')}\n${end}` };
+    const { link, record } = await stored(POKE, own);
+    for (const { plugin } of [(await readLink(link)).kept, readRecord(record).record]) {
+      assert.equal(plugin.js, `${toy('')}\n${expected}`);
+      assert.equal(restorePlugin(plugin, own), own, 'it is still the user’s own code');
+    }
+  }
+});
+
 test('a link names a wasm plug-in by its checksum', async () => {
   const { plugin } = (await readLink((await stored('protocol still\nnodes a\nrun 1s', { wasm: wasmToy() })).link)).kept;
   const same = { wasm: wasmToy() };

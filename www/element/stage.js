@@ -62,7 +62,8 @@ export { loadStyle } from './style.js';
  * @property {() => {tab: import('../view/dom.js').Tab, unit: 'key' | 'all', removed: number[]}} shownView - the
  *   current view, the step unit and the deleted branches
  * @property {() => boolean} hasActions - the user has changed the run, or it came from a link that may have changes
- * @property {() => Promise<string>} link - the URL fragment for the current frame
+ * @property {(hasSource: boolean) => Promise<string>} link - the URL fragment for the current frame
+ * @property {() => Promise<string>} address - the same for the address bar
  * @property {(attribute: string) => void} configure - applies the current value of an attribute
  */
 
@@ -77,7 +78,7 @@ export { loadStyle } from './style.js';
 export function createStage(host, root, given, opened, signal) {
   const options = { ...given, ...readLook(host), wanted: opened.wanted };
   const { lab, isFree } = opened;
-  const { shown, layout, playback, player, drawing, send, showError, link } = assemble(
+  const { shown, layout, playback, player, drawing, send, showError, link, address } = assemble(
     host,
     root,
     options,
@@ -115,7 +116,7 @@ export function createStage(host, root, given, opened, signal) {
   // The width of the timeline is known only after the first draw.
   if (measure({ host, layout, shown })) drawing.draw();
   listen({ host, root, signal, shown, layout, playback, drawing, send });
-  followMoment({ layout, playback, showError, signal }, async () => host.dataset['address'] ?? link());
+  followMoment({ layout, playback, showError, signal }, async () => host.dataset['address'] ?? link(true));
   if (options.hasPageKeys) listenToPage({ host, signal, shown, send });
   // `controls` or `view` may have been set while the run was opening.
   if (!loadedTools()) needTools();
@@ -137,6 +138,7 @@ export function createStage(host, root, given, opened, signal) {
     rest: player.rest,
     wake: player.wake,
     link,
+    address,
     configure: (attribute) => {
       apply(readPart(host, attribute));
       if (attribute === 'controls') needTools();
@@ -164,7 +166,10 @@ function assemble(host, root, options, opened, signal) {
   const shown = createShown(opened, options);
   const exclusive = createQueue();
   const forks = opened.traces?.forks ?? new Map();
-  const link = () => exclusive(async () => (await loadLinks()).captureLink(lab, shown, comparison()));
+  const link = (/** @type {boolean} */ hasSource) =>
+    exclusive(async () => (await loadLinks()).captureLink(lab, shown, comparison(), { hasSource }));
+  // Browsers keep, sync and suggest addresses, so no source gets into one.
+  const address = () => link(opened.hasLinkedSource ?? false);
   const comparison = () => (layout.compare.hidden && !shown.isComparing ? null : shown.comparison);
   const unit = () => shown.unit;
   const emit = (/** @type {string} */ name, detail = {}) =>
@@ -202,7 +207,7 @@ function assemble(host, root, options, opened, signal) {
     emit,
     signal,
     speak: (words) => setText(layout.spoken, words),
-    link: options.ownsHash ? () => lab.fingerprints.prepare().then(link) : null,
+    link: options.ownsHash ? () => lab.fingerprints.prepare().then(address) : null,
     isExpected: !isFree,
   });
   const player = createPlayer({ lab, exclusive, shown, playback, walk, reflection, emit });
@@ -248,7 +253,7 @@ function assemble(host, root, options, opened, signal) {
     playback.dispose();
     lab.dispose();
   });
-  return { shown, layout, playback, player, drawing, send, showError, link };
+  return { shown, layout, playback, player, drawing, send, showError, link, address };
 }
 
 /**

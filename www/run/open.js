@@ -9,7 +9,7 @@ import { loadScenario } from '../engine/catalogue.js';
 import { fetchFile } from '../engine/files.js';
 import { readText } from '../engine/text-file.js';
 import { EngineError, withTimeout } from '../engine/engine-error.js';
-import { readPlugin, restorePlugin } from './plugin-code.js';
+import { isSameCode, readPlugin, restorePlugin } from './plugin-code.js';
 import { fullIds } from './saved/short-id.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -68,6 +68,7 @@ import { fullIds } from './saved/short-id.js';
  * @property {string} tab
  * @property {boolean} isPlaced - a specific moment was requested
  * @property {boolean} isLinked - it came from a link or saved run, so it may contain user actions
+ * @property {boolean} [hasLinkedSource] - its plug-in's source came in the address, and so may stay there
  * @property {boolean} [isBrokenStory] - the script has tables for the run with the wanted rules
  * @property {boolean} isFree - the cluster runs without a scenario
  * @property {import('./saved/link.js').Comparison} [comparison] - to be shown
@@ -95,7 +96,8 @@ export async function openWanted(given, signal) {
       const opened = await reopen(engine, wanted, record, signal, (lab) => reopenRecord(lab, record, signal));
       if (opened.notices.length > 0) wanted.past?.onDiffer?.();
       const linked = await readLink(record.address);
-      return { ...opened, comparison: linked && 'kept' in linked ? linked.kept.comparison : undefined };
+      const { comparison, plugin } = linked && 'kept' in linked ? linked.kept : {};
+      return { ...opened, comparison, hasLinkedSource: plugin?.from === 'link' && plugin.js !== undefined };
     } catch (error) {
       if (signal.aborted) throw error;
       wanted.past?.refuse(messageOf(error));
@@ -105,20 +107,24 @@ export async function openWanted(given, signal) {
   if (!reading) return openPlain(engine, wanted, signal);
   if ('error' in reading) throw linkError(reading.error);
   const link = reading.kept;
-  if (link.plugin?.js !== undefined && link.plugin.js !== wanted.plugin?.js) {
+  const hasLinkedSource = link.plugin?.js !== undefined;
+  if (link.plugin && hasLinkedSource && !isSameCode(link.plugin, wanted.plugin)) {
     if (!wanted.allowsLinkCode) throw linkError('This link carries code, and this page does not run code from links.');
     link.plugin.from = 'link';
   }
   try {
     const { comparison, plugin } = link;
-    if (!comparison)
-      return await reopen(engine, wanted, link, signal, (lab) => reopenLink(lab, link, signal, wanted.watcher));
+    if (!comparison) {
+      const opened = await reopen(engine, wanted, link, signal, (lab) => reopenLink(lab, link, signal, wanted.watcher));
+      return { ...opened, hasLinkedSource };
+    }
     const { readRecord } = await withTimeout(import('./saved/record.js'), 'The comparison could not be loaded.');
     const saved = readRecord(comparison.run);
     if ('error' in saved) throw new Error(`Its comparison cannot be opened: ${saved.error}.`);
     // Only the link's own code has been allowed.
     const run = { ...saved.record, plugin };
-    return { ...(await reopen(engine, wanted, run, signal, (lab) => reopenRecord(lab, run, signal))), comparison };
+    const opened = await reopen(engine, wanted, run, signal, (lab) => reopenRecord(lab, run, signal));
+    return { ...opened, comparison, hasLinkedSource };
   } catch (error) {
     // A core that failed to load says nothing about the link, and can be tried again.
     if (signal.aborted || error instanceof EngineError) throw error;

@@ -201,7 +201,7 @@ function renderSchedule(found, search, latest) {
       press('Play it', () => play(script), 'main-button'),
       property !== null && rules.length > 0 && press(withRules, () => compare(script, rules, searchFacts(latest()))),
       press('Save as a scenario', () => download(script, 'found.txt', 'text/plain')),
-      press('Copy its link', () => share(script)),
+      press(`Copy its link${ownPlugin(setup)?.js === undefined ? '' : ', with the source'}`, () => share(script)),
       setup.properties.some(({ id }) => id === property) &&
         lines.length > 0 &&
         press('Find it yourself', () => challenge({ found, ending: latest().ending, setup, parser, rules })),

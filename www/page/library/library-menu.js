@@ -81,7 +81,7 @@ export class LibraryMenu {
     this.showTitle();
     const run = runs.find(runOf(id));
     if (run) {
-      const address = run.element.dataset['address'] ?? (await run.element.toURL());
+      const address = run.element.dataset['address'] ?? (await run.element.toAddress());
       history.pushState(entryOf(run), '', address);
       return navigation.show(run);
     }

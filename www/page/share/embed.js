@@ -8,7 +8,7 @@
 import { VIEWS } from '../../element/layout.js';
 import { isOffered, showsTrace } from '../../element/scene.js';
 import { diagnosticOf, messageOf } from '../../run/open.js';
-import { ownPlugin } from '../../run/plugin-code.js';
+import { ownPlugin, sharedSource, sourceWords } from '../../run/plugin-code.js';
 import { readStops } from '../../run/play/stops.js';
 import { mostImportant } from '../../text/slides.js';
 import { escaped, toEmbed } from '../../text/tables.js';
@@ -116,6 +116,12 @@ function hostingNote(source) {
     'that whole folder (the npm package consensus-lab) on your site, and point the script’s src at its element.js. ',
     h('a', { href: new URL('handbook/embedding.html', source).href, target: '_blank', text: 'Embedding guide' }),
   );
+}
+
+/** @param {Offer['lab']['setup']} setup */
+function sourceNote(setup) {
+  const source = sourceWords(setup);
+  return source ? [h('p', { class: 'embed-source', text: `The snippet contains ${source}.` })] : [];
 }
 
 /** The property that selects the run. @param {Offer['run']} run */
@@ -261,7 +267,7 @@ export async function openEmbed(offer) {
     let message = '';
     try {
       const { frames: steps, ...figure } = chosen ? await showStory(await chosen.read()) : await showSteps();
-      snippet.value = toEmbed({ ...run, js: own?.js, ...figure }, { core, plugin, frames: steps, ...look, style });
+      snippet.value = toEmbed({ ...run, js: sharedSource(own), ...figure }, { core, plugin, frames: steps, ...look, style });
     } catch (error) {
       const line = diagnosticOf(error)?.line;
       message = `${line ? `Line ${line}: ` : ''}${messageOf(error)}`;
@@ -292,6 +298,7 @@ export async function openEmbed(offer) {
     choices,
     ...(story ? [story.part] : []),
     snippet,
+    ...sourceNote(lab.setup),
     hostingNote(run.source),
     buttons,
     preview,

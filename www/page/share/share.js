@@ -7,6 +7,7 @@ import { clockOf, showsTrace, nameOf } from '../../element/scene.js';
 import { writeItf } from '../../engine/checker.js';
 import { captureRun } from '../../run/saved/capture.js';
 import { linkAt } from '../../run/saved/link.js';
+import { sourceWords } from '../../run/plugin-code.js';
 import { toSlides } from '../../text/slides.js';
 import { cellsOf } from '../../text/tables.js';
 import { fetchCss } from '../../view/css.js';
@@ -94,11 +95,14 @@ async function figureOfTable(element) {
   return figureOfMoment(element, columnsOf(lab, [lab.frame()]));
 }
 
+/** The link in an exported figure. Its reader is meant to get the figure, and no source. @param {ConsensusLab} element */
+const plainLink = (element) => element.toURL(location.href, { source: false });
+
 /** @param {ConsensusLab} element @param {Choose} choose */
 async function markdown(element, choose) {
   const figure = await choose(element);
   const text = await render(({ cardsMarkdown }) => cardsMarkdown(figure));
-  return `${text}\n[Open this moment](${await element.toURL()})\n`;
+  return `${text}\n[Open this moment](${await plainLink(element)})\n`;
 }
 
 /** @param {ConsensusLab} element @param {Choose} choose */
@@ -223,7 +227,7 @@ async function slides(element, frames) {
       notes: frame.reasons.map(({ text }) => text),
     })),
   );
-  const [link, css] = await Promise.all([element.toURL(), fetchCss(import.meta.url, 'slides.css')]);
+  const [link, css] = await Promise.all([plainLink(element), fetchCss(import.meta.url, 'slides.css')]);
   return toSlides({ title: lab.setup.title, link, slides: made, start: lab.startFrame() }, css);
 }
 
@@ -316,6 +320,7 @@ export function fillShare(container, page) {
   // Browsers allow a clipboard write only shortly after the click, so load early. A failed load is retried on use.
   render(() => {}).catch(() => {});
   const isOurs = lab === null || !showsTrace(lab);
+  const source = sourceWords(lab?.setup);
   /** @param {string} words @param {() => Promise<unknown> | unknown} go */
   const entry = (words, go) => {
     const button = h('button', { type: 'button', text: words });
@@ -362,7 +367,7 @@ export function fillShare(container, page) {
     group('Save the space-time diagram', ...images(spaceTime)),
     group(
       'Save the whole run',
-      ...(isOurs ? [entry('Run with all branches', text('run.txt', savedRun))] : []),
+      ...(isOurs ? [entry(`Run with all branches${source ? ' and the source' : ''}`, text('run.txt', savedRun))] : []),
       entry('Table (CSV)', async () =>
         save(fileName(shown(), 'csv'), new Blob([csvOf(await shown().ready)], { type: 'text/csv' })),
       ),
@@ -389,6 +394,7 @@ export function fillShare(container, page) {
       Object.assign(entry('Copy link', page.copyLink), { id: 'share', className: 'main-button' }),
       entry('Embed …', () => embed(page)),
       entry('Present (p)', page.present),
+      ...(source ? [h('p', { id: 'share-source', text: `The link and the embed contain ${source}.` })] : []),
     ),
     exports,
   );

@@ -4,6 +4,7 @@
 
 import { controlOf } from '../../element/input/keys.js';
 import { placeSheet } from '../appearance.js';
+import { sourceWords } from '../../run/plugin-code.js';
 
 /** A table with more columns beside the names is printed in landscape. */
 const PORTRAIT_COLUMNS_MAX = 6;
@@ -19,7 +20,9 @@ export function createSharing({ more, menu, setUp }, { shown, scenario, notify, 
     const guide = shown().dataset['address'];
     const url = guide ? new URL(guide, location.href).href : await shown().toURL();
     const others = guide ? 0 : (shown().status?.branches.length ?? 1) - 1;
-    const rest = others === 0 ? '' : ` It contains ${url.includes('#v4.') ? 'all branches' : 'only the shown branch'}.`;
+    const branches = others > 0 && (url.includes('#v4.') ? 'all branches' : 'only the shown branch');
+    const contents = [branches, sourceWords(shown().lab?.setup)].filter(Boolean).join(', and ');
+    const rest = contents && ` It contains ${contents}.`;
     if (await copy(url)) {
       const opens = shown().hasAttribute('data-story') ? 'this story' : 'with this card';
       notify(guide ? `Copied the link. It opens ${opens}.` : `Copied the link to this moment.${rest}`);

@@ -133,9 +133,9 @@ async function settled(autosave) {
   const run = autosave.runs.shown();
   const { element } = run;
   // For a paused run, compute the URL directly: the address bar may not be updated yet.
-  const url = element.lab && element.paused ? await element.toURL().catch(() => location.href) : location.href;
+  const address = element.lab && element.paused ? await element.toAddress().catch(() => location.hash) : location.hash;
   if (run !== autosave.runs.shown() || !element.lab) return;
-  run.address = new URL(url).hash;
+  run.address = address;
   autosave.writer.save(run, true);
 }
 

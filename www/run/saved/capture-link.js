@@ -17,9 +17,10 @@ import { isDecided } from '../failure/verdict.js';
  * @param {JournalledLab} lab
  * @param {{unit: 'key' | 'all', isFree: boolean, tab: string, hasActions: boolean, removed?: Set<number>}} view
  * @param {import('./link.js').Comparison | null} [comparison]
+ * @param {{hasSource: boolean}} [content] - without its source, a plug-in's run opens only where that code is open
  * @throws {Error} if the run is too long for a link
  */
-export async function captureLink(lab, { unit, isFree, tab, hasActions, removed }, comparison = null) {
+export async function captureLink(lab, { unit, isFree, tab, hasActions, removed }, comparison = null, content = { hasSource: true }) {
   const status = lab.status();
   const { branch, frame, frames } = status;
   const marks = lab.marks(0);
@@ -38,11 +39,13 @@ export async function captureLink(lab, { unit, isFree, tab, hasActions, removed 
     unit,
     isFree,
     seen: { frames, isEnded: isDecided(status.outcome), branch: status.branches[branch]?.name ?? '', tab },
-    ...storedPlugin(lab.setup),
+    ...storedPlugin(lab.setup, content),
   };
   if (!comparison) return writeLink(kept);
   const { captureRun } = await import('./capture.js');
-  const run = captureRun(lab, { isFree, address: '', tab, unit, removed: [...(removed ?? [])] });
+  // The comparison is played with the link's own code.
+  const plugin = storedPlugin(lab.setup, { hasSource: false });
+  const run = captureRun(lab, { isFree, address: '', tab, unit, removed: [...(removed ?? [])], ...plugin });
   if ('error' in run) throw new Error(`This comparison does not fit into a link: ${run.error}.`);
   return writeLink({ ...kept, comparison: { ...comparison, run: run.text } });
 }

@@ -69,7 +69,7 @@ export function withJournal(lab) {
         frame,
         columns: null,
         fingerprint: '',
-        ...storedPlugin(lab.setup),
+        ...storedPlugin(lab.setup, { hasSource: true }),
       };
     },
     status: () => see(lab.status()),
