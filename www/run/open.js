@@ -3,7 +3,7 @@
  */
 
 import { asBrokenStory, hasStoryWithout, lacksRuleSet, withoutTables } from '../engine/script-text.js';
-import { FRAMES_MAX, runTo, withJournal } from './saved/journal.js';
+import { FRAMES_MAX, isLong, runTo, withJournal } from './saved/journal.js';
 import { toMoment } from './time/moment.js';
 import { loadScenario } from '../engine/catalogue.js';
 import { fetchFile } from '../engine/files.js';
@@ -57,7 +57,8 @@ import { fullIds } from './saved/short-id.js';
  * @typedef {object} Past
  * @property {Promise<import('./saved/record.js').Record | null>} record - null if there is none after all
  * @property {(why: string) => void} refuse - called if it cannot be opened
- * @property {() => void} [onDiffer] - called if it opens, but not as it was saved
+ * @property {(isStopped: boolean) => void} [onDiffer] - called if it opens, but not as it was saved; `isStopped`: the
+ *   user has cut its replay short
  */
 
 /**
@@ -91,10 +92,15 @@ export async function openWanted(given, signal) {
     Promise.all([import('./saved/link.js'), import('./reopen.js')]),
     'The lab could not be loaded.',
   );
+  /** A long run is replayed without workers, which is much faster. @param {import('./saved/record.js').Record} run */
+  const replayRecord = (run) => {
+    const own = isLong(run) ? { ...wanted, engine: wanted.engine ?? 'in-page' } : { ...wanted, watcher: undefined };
+    return reopen(engine, own, run, signal, (lab) => reopenRecord(lab, run, signal, own.watcher));
+  };
   if (record) {
     try {
-      const opened = await reopen(engine, wanted, record, signal, (lab) => reopenRecord(lab, record, signal));
-      if (opened.notices.length > 0) wanted.past?.onDiffer?.();
+      const opened = await replayRecord(record);
+      if (opened.notices.length > 0) wanted.past?.onDiffer?.(wanted.watcher?.isCancelled() ?? false);
       const linked = await readLink(record.address);
       const { comparison, plugin } = linked && 'kept' in linked ? linked.kept : {};
       return { ...opened, comparison, hasLinkedSource: plugin?.from === 'link' && plugin.js !== undefined };
@@ -122,9 +128,7 @@ export async function openWanted(given, signal) {
     const saved = readRecord(comparison.run);
     if ('error' in saved) throw new Error(`Its comparison cannot be opened: ${saved.error}.`);
     // Only the link's own code has been allowed.
-    const run = { ...saved.record, plugin };
-    const opened = await reopen(engine, wanted, run, signal, (lab) => reopenRecord(lab, run, signal));
-    return { ...opened, comparison, hasLinkedSource };
+    return { ...(await replayRecord({ ...saved.record, plugin })), comparison, hasLinkedSource };
   } catch (error) {
     // A core that failed to load says nothing about the link, and can be tried again.
     if (signal.aborted || error instanceof EngineError) throw error;

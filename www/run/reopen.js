@@ -47,15 +47,17 @@ export async function reopenLink(lab, link, signal, watcher) {
  * @param {JournalledLab} lab - opened with the record's script, settings and seed
  * @param {import('./saved/record.js').Record} record
  * @param {AbortSignal} signal
+ * @param {import('./saved/journal.js').Watcher} [watcher]
  * @returns {Promise<Opened>}
  */
-export async function reopenRecord(lab, record, signal) {
+export async function reopenRecord(lab, record, signal, watcher) {
   const { columns, frame, fingerprint, isFree, tab = '', unit = null } = record;
-  const { failure, ...traces } = await replay(lab, record, signal);
-  const notices = [...lab.warnings];
+  const { failure, ...traces } = await replay(lab, record, signal, watcher);
+  const isStopped = watcher?.isCancelled() ?? false;
+  const notices = [...lab.warnings, ...(isStopped ? ['The replay was stopped.'] : [])];
   const { branches } = lab.status();
   for (const [branch, { frames, trail = null }] of record.branches.slice(0, branches.length).entries()) {
-    if (traces.removed.has(branch)) continue;
+    if (isStopped || traces.removed.has(branch)) continue;
     const stored = { columns, frames, trail, shown: branch === record.branch ? { frame, fingerprint } : null };
     const subject = record.branches.length > 1 ? `The branch “${branches[branch]?.name}”` : 'This run';
     notices.push(
@@ -63,7 +65,7 @@ export async function reopenRecord(lab, record, signal) {
     );
   }
   if (failure !== '') notices.push(failure);
-  const combined = joined(notices, record.version, lab.setup.version);
+  const combined = joined(notices, isStopped ? lab.setup.version : record.version, lab.setup.version);
   return { lab, notices: combined, unit, tab, isPlaced: true, isLinked: true, isFree, traces };
 }
 

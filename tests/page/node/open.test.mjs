@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { captureRun } from '../../../www/run/saved/capture.js';
 import { captureLink } from '../../../www/run/saved/capture-link.js';
+import { runTo, withJournal } from '../../../www/run/saved/journal.js';
 import { readRecord } from '../../../www/run/saved/record.js';
 import { writeLink } from '../../../www/run/saved/link.js';
 import { openWanted } from '../../../www/run/open.js';
@@ -80,4 +81,24 @@ test('a script without a seed has seed 1, unless the element or a saved run give
     labs.map(({ setup }) => setup.seed),
     ['1', '1', '5', '77', '77', '77'],
   );
+});
+
+test('a long saved run keeps its last action, and its replay can be stopped', async () => {
+  const { signal } = new AbortController();
+  const lab = withJournal(await openLab(`${RAFT}nodes a b c\n`));
+  await runTo(lab, 100_500, signal);
+  await lab.act('crash c');
+  const { record } = readRecord(captureRun(lab, { isFree: true, address: '' }, { hasTrails: false }).text);
+  const differences = [];
+  const reopen = (isCancelled) => {
+    const past = { record: Promise.resolve(record), refuse: assert.fail, onDiffer: (why) => differences.push(why) };
+    return openWanted({ past, fragment: '', opener: { openLab }, watcher: { onProgress() {}, isCancelled } }, signal);
+  };
+  const whole = await reopen(() => false);
+  assert.deepEqual([whole.lab.script(), whole.notices, differences], [lab.script(), [], []]);
+  let calls = 0;
+  const stopped = await reopen(() => (calls += 1) > 3);
+  assert.ok(stopped.lab.status().frames < 1000);
+  assert.deepEqual(stopped.notices, ['The replay was stopped. The last 1 of its 1 actions were not repeated.']);
+  assert.deepEqual(differences, [true], 'the page keeps the original');
 });

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from '../../../www/engine/crc32.js';
-import { CHARS_MAX, FRAMES_MAX, readRecord, writeRecord } from '../../../www/run/saved/record.js';
+import { FRAMES_MAX, isLong } from '../../../www/run/saved/journal.js';
+import { CHARS_MAX, readRecord, writeRecord } from '../../../www/run/saved/record.js';
 
 /** @type {import('../../../www/run/saved/record.js').Record} */
 const RECORD = {
@@ -137,6 +138,7 @@ test('a record with a valid checksum but no run is rejected', () => {
     { ...RECORD, branches: 7 },
     { ...RECORD, branches: [fine, { frames: '7', isDecided: false }] },
     { ...RECORD, branches: [fine, { frames: 7 }] },
+    { ...RECORD, branches: [{ ...fine, frames: FRAMES_MAX + 1 }] },
   ];
   for (const record of wrong) assert.equal(diagnosticOf(sealed(record)), 'its content is not a valid run');
 });
@@ -151,12 +153,11 @@ const withFrames = (frames) => ({
   ],
 });
 
-test('a run with too many frames is neither saved nor replayed', () => {
-  const longest = withFrames(FRAMES_MAX);
-  assert.deepEqual(readRecord(textOf(longest)), { record: longest });
-  const longer = withFrames(FRAMES_MAX + 1);
-  assert.deepEqual(writeRecord(longer), { error: 'it has 100001 frames, and the limit is 100000' });
-  assert.equal(diagnosticOf(sealed(longer)), 'it has 100001 frames, and the limit is 100000');
+test('a run is saved whatever its length, and a long one is known before its replay', () => {
+  for (const record of [100_001, FRAMES_MAX + 1].map(withFrames))
+    assert.deepEqual(readRecord(textOf(record)), { record });
+  const understated = { ...withFrames(200_000), branches: withFrames(10).branches };
+  assert.deepEqual([withFrames(100_000), withFrames(100_001), understated].map(isLong), [false, true, true]);
 });
 
 test('a record of too many characters is neither written nor read', () => {

@@ -6,10 +6,12 @@
 import { EngineError } from '../../engine/engine-error.js';
 import { createFingerprints } from './fingerprints.js';
 import { storedPlugin } from '../plugin-code.js';
-
-/** The maximum number of frames replayed for a link or a `frame` attribute. */
-export const FRAMES_MAX = 1_000_000;
 import { isDecided } from '../failure/verdict.js';
+
+/** The most frames that the core records on a branch, and so the most that are replayed. */
+export const FRAMES_MAX = 1_000_000;
+/** With more frames in all branches, a replay takes long enough to need a way to stop it. */
+const LONG_FRAMES = 100_000;
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('./record.js').Action} Action */
@@ -97,26 +99,38 @@ export function withJournal(lab) {
   };
 }
 
+/** @param {Pick<Record, 'actions' | 'branches'>} record */
+export function isLong({ actions, branches }) {
+  /** A stranger's record may have actions beyond the end of their branch. */
+  const lengths = new Map(branches.map(({ frames }, branch) => [branch, frames]));
+  for (const action of actions)
+    if (action.do !== 'rename') lengths.set(action.branch, Math.max(lengths.get(action.branch) ?? 0, action.frames));
+  return [...lengths.values()].reduce((sum, frames) => sum + frames, 0) > LONG_FRAMES;
+}
+
 /**
  * Replays a record in a lab that was opened with its script and seed, and shows its frame. It stops at the first action
  * that cannot be repeated, because later ones refer to frames and branches that depend on it.
  * @param {Lab} lab
  * @param {Record} record
  * @param {AbortSignal} signal
+ * @param {Watcher | null} [watcher]
  * @returns {Promise<Traces & {failure: string}>} `failure`: what could not be repeated, or empty
  */
-export async function replay(lab, record, signal) {
+export async function replay(lab, record, signal, watcher = null) {
   /** @type {Traces} */
   const traces = { forks: new Map(), struck: new Map(), removed: new Set(record.removed) };
   let failure = '';
   for (const [done, action] of record.actions.entries()) {
     try {
-      await redo(lab, action, traces, signal);
+      await redo(lab, action, traces, signal, watcher);
     } catch (error) {
       if (signal.aborted || error instanceof EngineError) throw error;
       const { length } = record.actions;
-      const why = /** @type {Error} */ (error).message;
-      failure = `The last ${length - done} of its ${length} actions could not be repeated. ${why}`;
+      const why = watcher?.isCancelled()
+        ? 'were not repeated.'
+        : `could not be repeated. ${/** @type {Error} */ (error).message}`;
+      failure = `The last ${length - done} of its ${length} actions ${why}`;
       break;
     }
     signal.throwIfAborted();
@@ -124,8 +138,8 @@ export async function replay(lab, record, signal) {
   const count = lab.status().branches.length;
   for (const [branch, { frames, isDecided: wasDecided }] of record.branches.slice(0, count).entries()) {
     lab.seek(0, branch);
-    await runTo(lab, frames, signal);
-    if (wasDecided && !isDecided(lab.status().outcome)) await lab.finish();
+    await runTo(lab, frames, signal, watcher);
+    if (wasDecided && !watcher?.isCancelled() && !isDecided(lab.status().outcome)) await lab.finish();
     signal.throwIfAborted();
   }
   const shown = record.branch < count ? record.branch : 0;
@@ -140,14 +154,15 @@ export async function replay(lab, record, signal) {
  * @param {Action} action
  * @param {Traces} traces
  * @param {AbortSignal} signal
+ * @param {Watcher | null} watcher
  */
-async function redo(lab, action, { forks, struck }, signal) {
+async function redo(lab, action, { forks, struck }, signal, watcher) {
   if (action.do === 'rename') {
     lab.rename(action.branch, action.name);
     return;
   }
   lab.seek(0, action.branch);
-  await runTo(lab, action.frames, signal);
+  await runTo(lab, action.frames, signal, watcher);
   signal.throwIfAborted();
   const before = lab.seek(action.frame, action.branch);
   if (before.frame !== action.frame || before.frames !== action.frames)

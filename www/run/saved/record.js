@@ -5,6 +5,7 @@
  */
 
 import { isTrail } from './fingerprints.js';
+import { FRAMES_MAX } from './journal.js';
 import { crc32 } from '../../engine/crc32.js';
 import { PLUGIN_FORMAT, formatOf, hasValidPlugin } from './link.js';
 
@@ -41,16 +42,12 @@ import { PLUGIN_FORMAT, formatOf, hasValidPlugin } from './link.js';
 
 /** The size limit for writing and reading a record. */
 export const CHARS_MAX = 2_000_000;
-/** The limit on frames across all branches. A longer run would take too long to replay. */
-export const FRAMES_MAX = 100_000;
 
 /**
  * @param {Record} record
  * @returns {{text: string} | {error: string}}
  */
 export function writeRecord(record) {
-  const frames = framesOf(record);
-  if (frames > FRAMES_MAX) return { error: `it has ${frames} frames, and the limit is ${FRAMES_MAX}` };
   if (record.script.length > CHARS_MAX) return { error: `it exceeds the limit of ${CHARS_MAX} characters` };
   const body = JSON.stringify(record);
   if (body.length > CHARS_MAX)
@@ -90,8 +87,7 @@ function unpack(body, format) {
   try {
     const record = /** @type {Record} */ (format === 1 ? fromFormat1(JSON.parse(body)) : JSON.parse(body));
     if (!isRecord(record) || !hasValidPlugin(record.plugin, format)) return { error: 'its content is not a valid run' };
-    const frames = framesOf(record);
-    return frames > FRAMES_MAX ? { error: `it has ${frames} frames, and the limit is ${FRAMES_MAX}` } : { record };
+    return { record };
   } catch {
     return { error: 'its content is not a valid run' };
   }
@@ -104,11 +100,6 @@ function unpack(body, format) {
  */
 function fromFormat1({ deeds, ...fields }) {
   return { actions: deeds, ...fields, settings: deeds ? 'deeds' : null, columns: null, fingerprint: '' };
-}
-
-/** @param {Record} record */
-function framesOf({ branches }) {
-  return branches.reduce((sum, { frames }) => sum + frames, 0);
 }
 
 /** @param {any} record */
@@ -138,6 +129,7 @@ function isListOf(value, isOne) {
 function isBranch(branch) {
   return (
     isIndex(branch.frames) &&
+    branch.frames <= FRAMES_MAX &&
     typeof branch.isDecided === 'boolean' &&
     (branch.trail === undefined || isTrail(branch.trail))
   );
