@@ -1,11 +1,12 @@
 // The model checker in the page: with a rule turned off, it finds and plays the shortest counterexample.
 //
-// Needs: page, raft, checker
+// Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
+  choose,
   explore,
   oneTable,
   openChecker,
@@ -168,4 +169,16 @@ eachBrowser('a rule’s card says what breaks without it, and shows it', async (
   await unfold(page, '.panel-rules');
   await press(page, '[data-search^="durable_vote "] .toured button');
   await page.waitForSelector('#lab .guide-head ::-p-text(Lesson 4 · 1 of 7)');
+});
+
+eachBrowser('a result is not shown beside another protocol', async ({ open }) => {
+  const page = await openPanel(open, 'vote_once');
+  await search(page);
+  await choose(page, 'watercraft/w-08-take-over');
+  await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
+  await openChecker(page);
+  await poll(() => page.$eval('.checker-result', ({ hidden, textContent }) => [hidden, textContent])).deepEqual([
+    true,
+    '',
+  ]);
 });

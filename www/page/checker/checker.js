@@ -92,16 +92,20 @@ export function createChecker(options) {
     setText(status, 'Loading the checker …');
     form.setRunning(true);
   };
+  const clear = () => {
+    stop();
+    alternatives.stop();
+    searched = undefined;
+    setText(status, '');
+    result.replaceChildren();
+    for (const part of [older, result]) show(part, false);
+  };
   form.element.addEventListener('submit', (event) => {
     event.preventDefault();
     if (!shown) return;
-    stop();
-    alternatives.stop();
+    clear();
     const asked = { ...form.asked(shown), core: shown.setup.core };
-    setText(status, '');
     searched = ownPlugin(shown.setup)?.js;
-    show(older, false);
-    result.replaceChildren();
     show(result, form.kind() === 'alternatives');
     if (form.kind() === 'alternatives') alternatives.show(result, asked);
     else
@@ -119,6 +123,7 @@ export function createChecker(options) {
       const { module, script, core } = now.setup;
       const isNew = shown?.setup.module !== module || shown.setup.script !== script || shown.setup.core !== core;
       const isSwitched = shown?.enabled.join() !== now.enabled.join();
+      if (shown && shown.setup.protocol.key !== now.setup.protocol.key) clear();
       shown = now;
       show(older, searched !== undefined && searched !== ownPlugin(now.setup)?.js);
       if (isNew) form.offer(now);
