@@ -12,6 +12,7 @@ import { drawTable } from './table/table.js';
 import { violationAt, withoutRepeats } from './failure/violation.js';
 import { isAssertionAt, isChanged, isScriptsRun, mainFailureOf } from '../run/time/marks.js';
 import { stepOf } from '../run/play/step-number.js';
+import { fixedTitle } from '../run/failure/fixed-title.js';
 import { verdictOf } from '../run/failure/verdict.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.js';
 import { renderCaption } from '../view/cards/caption.js';
@@ -80,7 +81,6 @@ function drawFrame(scene) {
 
 /** @param {Scene} scene */
 function drawHead({ lab, layout, model, shown, send }) {
-  setText(layout.title, lab.setup.title);
   const { status, frame, last } = model;
   const verdict = verdictOf({
     setup: lab.setup,
@@ -94,6 +94,7 @@ function drawHead({ lab, layout, model, shown, send }) {
     failure: mainFailureOf(lab, model.marks),
     isAssertionAt: (at) => isAssertionAt(lab, at),
   });
+  setText(layout.title, (verdict.status === 'holds' && fixedTitle(lab, model)) || lab.setup.title);
   shown.verdicts.set(status.branch, verdict.status);
   renderOutcome(layout.outcome, verdict, send);
 }

@@ -163,9 +163,12 @@ eachBrowser('the scenario’s verdict follows the shown branch', async ({ open }
   await until(page, (element) => element.branch === 1 && element.outcome?.status === 'holds' && element.paused);
   await ask(page, (element) => element.seek('100%'));
   await poll(said).match(/^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);
+  await poll(() => textOf(page, '.title')).match(/^This run holds with “[^”]+” on$/);
+  await poll(() => textOf(page, '.branched')).match(/First difference: step \d+, at /);
   const { hash } = new URL(await ask(page, (element) => element.toURL()));
   await ask(page, (element) => element.show(0));
   await poll(said).equal(before);
+  await poll(() => textOf(page, '.title')).equal(await ask(page, ({ lab }) => lab.setup.title));
   const linked = await open(PAGE + hash);
   await poll(() => textOf(linked, '.about .description')).match(/^In the original run: Aïcha votes/);
 });

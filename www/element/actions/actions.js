@@ -4,6 +4,7 @@
  */
 
 import { nameOf } from '../scene.js';
+import { stepOf } from '../../run/play/step-number.js';
 import { replayWith as replay } from '../../run/saved/replay.js';
 import { clock } from '../../text/format.js';
 
@@ -141,13 +142,19 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
 }
 
 /**
- * Appends the time of the first difference to the new-branch notice.
+ * Appends the place of the first difference to the new-branch notice.
  * @param {import('../needs.js').Needs<'lab' | 'shown'>} needs
  */
 async function appendDifference({ lab, shown }) {
   const { branch } = lab.status();
   if (branch === 0 || !shown.branched) return;
   const { conduct } = await lab.compare(0, branch);
-  const words = conduct ? `First difference: ${clock(lab.frame({ frame: conduct[1] }).timeMs)}.` : 'Nothing differs.';
-  shown.branched.words += ` ${words}`;
+  shown.branched.words += conduct ? ` First difference: ${placeOf(lab, conduct[1])}.` : ' Nothing differs.';
+}
+
+/** In a counterexample time may stand still, so the step comes first. @param {Lab} lab @param {number} frame */
+function placeOf(lab, frame) {
+  const step = stepOf(frame, lab.startFrame());
+  const { timeMs } = lab.frame({ frame });
+  return `${step === 0 ? 'before step 1' : `step ${step}`}${timeMs > 0 ? `, at ${clock(timeMs)}` : ''}`;
 }
