@@ -242,6 +242,8 @@ function playing({ shown, playback, player }) {
 
 /** @param {Needs<'host' | 'lab' | 'exclusive' | 'shown' | 'actions'>} needs */
 function branching({ host, lab, exclusive, shown, actions }) {
+  // No frame changes, so a page that stores the run would not notice.
+  const announce = () => host.dispatchEvent(new CustomEvent('lab-branch-edit', { bubbles: true }));
   return /** @satisfies {Partial<Handlers>} */ ({
     'replay-with': ({ lines, name }) => actions.replayWith(lines, name),
     open: ({ scenario, script, tour = null }) => {
@@ -252,15 +254,17 @@ function branching({ host, lab, exclusive, shown, actions }) {
       else Object.assign(host, { tour: null, frames: null }, scenario === null ? { script } : { scenario });
     },
     strike: ({ frame, line }) => actions.strike(frame, line),
-    rename: ({ branch, name }) => exclusive(() => lab.rename(branch, name)),
+    rename: ({ branch, name }) => exclusive(() => lab.rename(branch, name)).then(announce),
     // The lab keeps a deleted branch, so the notice can offer to undo.
     'remove-branch': ({ branch, isGone }) => {
       if (!isGone) {
         shown.removed.delete(branch);
         shown.notice = null;
+        announce();
         return;
       }
       shown.removed.add(branch);
+      announce();
       const undo = /** @type {const} */ ({ do: 'remove-branch', branch, isGone: false });
       note(shown, `“${nameOf(lab.status(), branch)}” is deleted.`, 'note', { words: 'Undo', command: undo });
     },

@@ -145,7 +145,7 @@ export function createStage(host, root, given, opened, signal) {
       needPanes();
       drawing.request();
     },
-    shownView: () => ({ tab: shown.tab, unit: shown.unit, removed: [...shown.removed] }),
+    shownView: () => viewOf(shown),
     isPlaying: playback.isPlaying,
     hasActions: () => shown.hasActions,
     speed: playback.speed,
@@ -166,11 +166,8 @@ function assemble(host, root, options, opened, signal) {
   const shown = createShown(opened, options);
   const exclusive = createQueue();
   const forks = opened.traces?.forks ?? new Map();
-  const link = (/** @type {boolean} */ hasSource) =>
-    exclusive(async () => (await loadLinks()).captureLink(lab, shown, comparison(), { hasSource }));
-  // Browsers keep, sync and suggest addresses, so no source gets into one.
-  const address = () => link(opened.hasLinkedSource ?? false);
   const comparison = () => (layout.compare.hidden && !shown.isComparing ? null : shown.comparison);
+  const { link, address } = createLinks({ lab, shown, exclusive }, comparison, opened.hasLinkedSource);
   const unit = () => shown.unit;
   const emit = (/** @type {string} */ name, detail = {}) =>
     host.dispatchEvent(new CustomEvent(name, { detail, bubbles: true, composed: true }));
@@ -239,7 +236,7 @@ function assemble(host, root, options, opened, signal) {
   function showError(error) {
     if (signal.aborted) return;
     if (error instanceof BrokenCoreError) {
-      options.onBroken(error, { ...lab.lastSeen(), isFree, tab: shown.tab, unit: shown.unit, address: '' });
+      options.onBroken(error, { ...lab.lastSeen(), isFree, ...viewOf(shown), address: '' });
       return;
     }
     const message = messageOf(error);
@@ -254,6 +251,21 @@ function assemble(host, root, options, opened, signal) {
     lab.dispose();
   });
   return { shown, layout, playback, player, drawing, send, showError, link, address };
+}
+
+/** What a saved run has of the view state. @param {import('./scene.js').Shown} shown */
+const viewOf = ({ tab, unit, removed }) => ({ tab, unit, removed: [...removed] });
+
+/**
+ * @param {Needs<'lab' | 'shown' | 'exclusive'>} needs
+ * @param {() => import('../run/saved/link.js').Comparison | null} comparison - the one that is shown
+ * @param {boolean} [hasLinkedSource] - the plug-in's source came in the address
+ */
+function createLinks({ lab, shown, exclusive }, comparison, hasLinkedSource = false) {
+  const link = (/** @type {boolean} */ hasSource) =>
+    exclusive(async () => (await loadLinks()).captureLink(lab, shown, comparison(), { hasSource }));
+  // Browsers keep, sync and suggest addresses, so no source is added to one.
+  return { link, address: () => link(hasLinkedSource) };
 }
 
 /**

@@ -28,7 +28,8 @@ export function createScriptEditor(runs, draft, warn) {
     diagnostic: byId('diagnostic'),
     lab: () => runs.shown().element.lab,
     onFrame: (frame) => void runs.shown().element.seek(frame),
-    drafts: { draft, button: byId('restore-draft'), warn },
+    draft,
+    drafts: { button: byId('restore-draft'), warn },
   });
 }
 
@@ -80,9 +81,25 @@ export class Drawers {
   /** @param {boolean} hasEditor - the first run can take the draft @param {string} refusal - of the address, or '' */
   begin(hasEditor, refusal) {
     this.#refusal = refusal;
-    if (!this.#draft?.isShown) return;
+    if (!this.#draft) return;
     if (hasEditor) this.#page.runs.shown().draft = this.#draft.text;
     else this.#draft = null;
+  }
+
+  /** Shows a draft in its editor. A story is a script. @param {import('./storage/drafts.js').Draft} draft */
+  async openDraft({ kind, text, from }) {
+    if (kind === 'protocol') return this.plugins.openDraft({ js: text, from });
+    const { runs, navigation, editor } = this.#page;
+    const { element, guide } = runs.shown();
+    this.plugins.close();
+    if (element.lab && !guide && !showsTrace(element.lab)) {
+      await sendCommand(element, { do: 'tool', tool: 'script' });
+      return editor.put(text);
+    }
+    // The shown run has no editor.
+    const run = navigation.open('', { scenario: '' });
+    run.draft = text;
+    run.element.dataset['tool'] = 'script';
   }
 
   /** Whether the user has opened a tab of the drawer. The explanation of a failure opens by itself. */
@@ -107,7 +124,6 @@ export class Drawers {
     const { editor, runs } = this.#page;
     const run = runs.shown();
     const { tool } = run.element.dataset;
-    run.hasUsedTools ||= tool !== undefined;
     byId('tools').ariaExpanded = String(tool !== undefined && !run.guide);
     if (editor.isOpen() !== (tool === 'script')) editor.open(tool === 'script');
     this.checking.open(tool === 'rules');
@@ -122,7 +138,7 @@ export class Drawers {
     const isTrace = showsTrace(lab);
     if (isTrace && editor.isOpen()) void sendCommand(element, { do: 'tools', isOpen: false });
     editor.show(!isTrace && script.trim() === '' ? element.script : script, draft, isEdited);
-    if (!isTrace && this.#draft?.isShown && this.#draft.isOpen) {
+    if (!isTrace && this.#draft?.isOpen) {
       this.plugins.close();
       void sendCommand(element, { do: 'tool', tool: 'script' });
     }

@@ -8,7 +8,12 @@ const slotted = [...parts.children];
 /** @param {string} id */
 const part = (id) => /** @type {HTMLElement} */ (parts.getElementById(id));
 
-export const inRun = { checker: part('checker'), again: part('home-again'), other: part('story-other') };
+export const inRun = {
+  checker: part('checker'),
+  again: part('home-again'),
+  other: part('story-other'),
+  undo: part('undo-again'),
+};
 
 /** The part that had the focus when its run was replaced. @type {HTMLElement | undefined} */
 let focused;
@@ -16,6 +21,10 @@ for (const link of [inRun.again, inRun.other])
   link.addEventListener('click', () => {
     focused = link;
   });
+// That button goes, and the one that it has undone takes its place.
+inRun.undo.addEventListener('click', () => {
+  focused = inRun.again.hidden ? inRun.other : inRun.again;
+});
 
 /** @param {HTMLElement} element - has opened */
 export function moveInto(element) {

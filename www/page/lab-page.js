@@ -6,6 +6,7 @@ import '../element.js';
 import { createAutosave } from './storage/autosave.js';
 import { byId } from './by-id.js';
 import { emptyCatalog, fetchScenarios } from './library/catalog.js';
+import { migrateDrafts } from './storage/drafts.js';
 import { loadDraft } from './editor/draft.js';
 import { Drawers, createScriptEditor } from './drawers.js';
 import { listenToFiles, openServedRun } from './runs/files.js';
@@ -22,6 +23,7 @@ import { startRouter } from './runs/router.js';
 import { FIRST_LESSON } from './runs/routes.js';
 import { OWN, createRuns } from './runs/runs.js';
 import { entryOf, screenOf, setScreen } from './runs/screens.js';
+import { createUndo } from './runs/undo.js';
 import { drawSettings, listenToSettings } from './settings.js';
 import { createSharing } from './share/sharing.js';
 import { createSources } from './runs/sources.js';
@@ -41,6 +43,7 @@ import { ownPlugin } from '../run/plugin-code.js';
  * @property {Drawers} drawers
  * @property {ReturnType<typeof createAutosave>} autosave
  * @property {HomeScreen} home
+ * @property {ReturnType<typeof createUndo>} undo
  * @property {() => void} redraw - lets all parts follow the shown run
  * @property {(words: string) => void} notify
  * @property {(words: string) => void} warn
@@ -58,6 +61,7 @@ const catalog = emptyCatalog();
 fetchScenarios(catalog, notify, document.documentElement.hasAttribute('data-home') ? untilFirstTable() : undefined);
 const runs = createRuns(byId('lab'));
 const shown = () => runs.shown().element;
+migrateDrafts();
 const draft = loadDraft();
 const editor = createScriptEditor(runs, draft, warn);
 const navigation = new Navigation(runs, editor, () => void showRun());
@@ -107,8 +111,9 @@ const autosave = createAutosave({
   warn,
   retract,
 });
-const home = new HomeScreen({ runs, navigation, autosave, warn });
-const page = { ...guided, editor, drawers, autosave, home, notify, redraw: () => void showRun() };
+const undo = createUndo(runs);
+const home = new HomeScreen({ runs, navigation, autosave, undo, warn });
+const page = { ...guided, editor, drawers, autosave, home, undo, notify, redraw: () => void showRun() };
 const library = new LibraryMenu(page);
 const drawHeader = createHeader(runs);
 const drawStories = createStoryLinks(page);
@@ -121,6 +126,7 @@ async function showRun() {
   void drawHeader();
   void drawStories();
   home.update();
+  undo.draw();
   drawers.follow();
   if (!lab) return;
   moveInto(run.element);

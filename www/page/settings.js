@@ -67,7 +67,8 @@ function showSeed(setup) {
   const seedOutput = byId('seed');
   seedOutput.textContent = setup.seed;
   if (lineOf(setup.parsed, 'seed')) seedOutput.title = 'Set by the script';
-  else seedOutput.title = hasScriptsSeed(setup) ? 'The default, which is the same for everyone' : 'Set by the saved run';
+  else
+    seedOutput.title = hasScriptsSeed(setup) ? 'The default, which is the same for everyone' : 'Set by the saved run';
 }
 
 /**

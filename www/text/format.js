@@ -106,3 +106,8 @@ export const MARKS = {
   repair: { shape: 'heal', word: 'repair', weight: 6 },
   action: { shape: 'plus', word: 'action', weight: 2 },
 };
+
+/** "5 Jan 2027, 14:30" @param {number} sinceEpochMs */
+export function dateAndTime(sinceEpochMs) {
+  return new Date(sinceEpochMs).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
+}

@@ -33,7 +33,7 @@ const LIBRARIES = {
 const LIB = path.join(PKG, 'lib');
 
 /**
- * The page's chunks: `run` is needed by every run, and the others are loaded on demand. The last four of `run` are
+ * The page's chunks: `run` is needed by every run, and the others are loaded on demand. The last five of `run` are
  * there only so that every group imports them, which puts them into a chunk that exists anyway.
  * @type {Record<string, string[]>}
  */
@@ -53,6 +53,7 @@ const CHUNKS = {
     'view/guide.js',
     'text/missions.js',
     'page/runs/core-query.js',
+    'page/storage/drafts.js',
     'runtime/indexed-db.js',
   ],
   extras: [

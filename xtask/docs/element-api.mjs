@@ -67,7 +67,8 @@ export const METHODS = [
     name: 'toURL',
     takes: 'base?: string, options?: { source?: boolean }',
     gives: 'Promise<string>',
-    words: 'Returns a link to the shown moment, for a page whose element has `hash="own"`. It contains the source of a JavaScript plug-in, unless `source` is false.',
+    words:
+      'Returns a link to the shown moment, for a page whose element has `hash="own"`. It contains the source of a JavaScript plug-in, unless `source` is false.',
   },
 ];
 

@@ -449,8 +449,9 @@ eachBrowser.slow('turning saving off deletes the saved run and saves nothing mor
   await actByHand(page);
   await untilStored(page);
   await page.locator('#set-up').click();
+  page.once('dialog', (dialog) => dialog.accept());
   await page.locator('#keep').click();
-  await untilToast(page, /^Saving is off; the stored runs were deleted\.$/);
+  await untilToast(page, /^Saving is off; the stored runs and drafts were deleted\.$/);
   const afterSwitch = await storedRuns(page);
   assert.deepEqual(afterSwitch, []);
   await comeBack(page, `${url}${LIVE}`);

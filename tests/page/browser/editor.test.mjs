@@ -213,6 +213,7 @@ eachBrowser.slow(
     await assertReloadKeeps(typed);
 
     // With saving turned off, only the URL describes the run, and it contains no comments.
+    page.once('dialog', (dialog) => dialog.accept());
     await page.$eval('#keep', (box) => box.click());
     const valid = 'title Mine\nprotocol raft\nnodes a b # two are enough\n';
     await write(page, valid);

@@ -26,30 +26,14 @@ import {
   untilHead,
   untilStoredRun,
 } from '../../support/browser/lab.mjs';
-import { edit, untilText } from '../../support/browser/plugin-editor.mjs';
+import { draftsIn } from '../../support/browser/drafts.mjs';
+import { dropFile, edit, untilProtocol, untilText } from '../../support/browser/plugin-editor.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
 const STARTER = readFileSync(new URL('../../../src/plugin/starter.js', import.meta.url), 'utf8');
 const POKE = 'protocol toy\nnodes a b\nseed 1\nat 1s poke at a\nrun 3s\n';
-
-/** @param {Page} page @param {string} name @param {string | number[]} content */
-async function dropFile(page, name, content) {
-  await untilHead(page);
-  await page.evaluate(
-    (file, data) => {
-      const dataTransfer = new DataTransfer();
-      dataTransfer.items.add(new File([typeof data === 'string' ? data : new Uint8Array(data)], file));
-      document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
-    },
-    name,
-    content,
-  );
-}
-
-/** Waits for a run of this protocol. @param {Page} page @param {string} key */
-const untilProtocol = (page, key) => poll(() => ask(page, ({ lab }) => lab.setup.protocol.key)).equal(key);
 
 /** Starts the open checker, and waits for its last counterexample: a shorter one replaces the buttons. @param {Page} page */
 async function findCounterexample(page) {
@@ -195,8 +179,14 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   await until(reader, (element) => element.hasAttribute('ready') && element.lab.setup.core.js.endsWith('edited'));
   const markAfterEdit = await textOf(reader, '.foreign-code');
   assert.equal(markAfterEdit, 'code from this link');
-  const saved = await reader.evaluate(() => localStorage.getItem('consensus-lab.plugin'));
-  assert.equal(saved, own);
+  const drafts = await draftsIn(reader);
+  assert.deepEqual(
+    drafts.map(({ text, from }) => [text, from]),
+    [
+      [`${STARTER}// edited`, 'link'],
+      [own, undefined],
+    ],
+  );
   assert.deepEqual(
     scene.asked.filter((file) => file.includes('checker')),
     [],

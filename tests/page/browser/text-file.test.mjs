@@ -34,7 +34,14 @@ eachBrowser.both('a refusal names the cause, but a log may have a stray byte', a
   const read = await readerIn(scene);
   const latin1 = Buffer.concat([Buffer.from(TEXT), Buffer.from('# Zoë\r\n', 'latin1')]);
   const log = 'INFO caf\u00e9\nINFO jepsen.util - 0 :invoke :read nil\n';
-  const files = [latin1, Buffer.from(log, 'latin1'), Buffer.from(TEXT, 'utf16le'), gzipSync(TEXT)];
+  const files = [
+    latin1,
+    Buffer.from(log, 'latin1'),
+    Buffer.from(TEXT, 'utf16le'),
+    gzipSync(TEXT),
+    [],
+    Buffer.from('\ufeff \r\n'),
+  ];
   const noText = 'a.txt: The file is not UTF-8 text. Unpack it if it is compressed, or save it as UTF-8.';
   const results = await Promise.all(files.map(read));
   assert.deepEqual(results, [
@@ -42,5 +49,7 @@ eachBrowser.both('a refusal names the cause, but a log may have a stray byte', a
     log.replace('\u00e9', '\ufffd'),
     noText,
     noText,
+    'a.txt: The file is empty.',
+    'a.txt: The file is empty.',
   ]);
 });

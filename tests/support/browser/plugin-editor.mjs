@@ -1,5 +1,6 @@
 // Helpers that drive the editor of plug-ins.
 
+import { ask, untilHead } from './lab.mjs';
 import { poll } from '../poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -26,3 +27,20 @@ export function edit(page, text) {
     text,
   );
 }
+
+/** @param {Page} page @param {string} name @param {string | number[]} content */
+export async function dropFile(page, name, content) {
+  await untilHead(page);
+  await page.evaluate(
+    (file, data) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([typeof data === 'string' ? data : new Uint8Array(data)], file));
+      document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+    },
+    name,
+    content,
+  );
+}
+
+/** Waits for a run of this protocol. @param {Page} page @param {string} key */
+export const untilProtocol = (page, key) => poll(() => ask(page, ({ lab }) => lab.setup.protocol.key)).equal(key);

@@ -1,25 +1,25 @@
 /**
- * Keeps the script that was last edited across a reload. It uses sessionStorage, because each tab has its own draft
- * and a synchronous write cannot be cut off by the reload.
+ * Keeps the script editor's text. Every edit goes to the drafts, and the tab also notes the text that it shows, so that
+ * a reload puts it back into the editor.
  */
 
-/**
- * @typedef {object} Draft
- * @property {string} text
- * @property {boolean} isShown - it belongs to the shown run; otherwise a button offers it
- * @property {boolean} isOpen - the editor was open
- */
+import { discardDraft, listDrafts, saveDraft } from '../storage/drafts.js';
+import { setSetting, setting } from '../storage/store.js';
+
+/** `isOpen`: the editor was open. @typedef {{text: string, isOpen: boolean}} ShownDraft */
 
 const KEY = 'consensus-lab.draft';
 
-/** @returns {Draft | null} */
+/** The text that belongs to the run which this page load continues. @returns {ShownDraft | null} */
 export function loadDraft() {
   try {
-    const { text, isShown, isOpen, address } = JSON.parse(sessionStorage.getItem(KEY) ?? '{}');
+    const { text, isShown, isOpen, address } = JSON.parse(setting(KEY, 'sessionStorage') ?? '{}');
     if (typeof text !== 'string') return null;
+    // Versions up to 0.2.4 kept a script only here, and said whether the editor still showed it.
+    if (isShown !== undefined) saveDraft({ kind: 'script', text }, null);
     const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
     const isOtherRun = navigation?.type === 'navigate' && ![address, ''].includes(location.hash);
-    return { text, isShown: isShown === true && !isOtherRun, isOpen: isOpen === true };
+    return isShown === false || isOtherRun ? null : { text, isOpen: isOpen === true };
   } catch {
     return null;
   }
@@ -27,28 +27,38 @@ export function loadDraft() {
 
 /**
  * @param {object} options
- * @param {Draft | null} options.draft - the stored draft
- * @param {HTMLElement} options.button - offers the draft while the editor holds another run's script
+ * @param {HTMLElement} options.button - offers the latest draft while the editor holds another run's script
  * @param {(text: string) => void} options.onRestore
  * @param {(words: string) => void} options.warn - reports, once, that the draft cannot be stored
- * @returns {(edited: string | null, isOpen: boolean) => void} takes the editor's text, or null if it is unedited
  */
-export function createDraftSaver({ draft, button, onRestore, warn }) {
-  let text = draft?.text ?? null;
+export function createDraftSaver({ button, onRestore, warn }) {
   let isRefused = false;
-  button.addEventListener('click', () => onRestore(text ?? ''));
-  return (edited, isOpen) => {
-    text = edited ?? text;
-    button.hidden = text === null || edited !== null;
-    if (text === null) return;
-    try {
-      // Remove the old draft first, so that it is not restored if this write fails.
-      sessionStorage.removeItem(KEY);
-      sessionStorage.setItem(KEY, JSON.stringify({ text, isShown: edited !== null, isOpen, address: location.hash }));
-      isRefused = false;
-    } catch {
-      if (!isRefused) warn('The browser cannot store this script, so a reload would lose it.');
-      isRefused = true;
-    }
+  const latest = () => listDrafts('script')[0];
+  button.addEventListener('click', () => {
+    const draft = latest();
+    if (draft) onRestore(draft.text);
+    else button.hidden = true;
+  });
+  return {
+    /**
+     * @param {string} text
+     * @param {string | null} editOf - the text before this edit; null if all of it was replaced
+     * @param {boolean} isWorthKeeping - false if the edit has only led back to a script that the user did not write
+     */
+    save(text, editOf, isWorthKeeping) {
+      const isStored = saveDraft({ kind: 'script', text }, editOf);
+      if (!isStored && !isRefused) warn('The browser cannot store this script. Copy it before you close the tab.');
+      isRefused = !isStored;
+      const saved = latest();
+      if (!isWorthKeeping && saved?.text === text) discardDraft(saved.key);
+    },
+    /** @param {string | null} edited - the editor's text, or null if it is unedited @param {boolean} isOpen */
+    noteShown(edited, isOpen) {
+      button.hidden = edited !== null || !isOpen || !latest();
+      // Remove the old text first, so that it is not restored if this write fails.
+      setSetting(KEY, null, 'sessionStorage');
+      if (edited !== null)
+        setSetting(KEY, JSON.stringify({ text: edited, isOpen, address: location.hash }), 'sessionStorage');
+    },
   };
 }

@@ -19,27 +19,36 @@ import { createScriptField } from './script-field.js';
  * @param {HTMLElement} options.diagnostic
  * @param {() => Lab | null} options.lab - returns the current run's lab
  * @param {(frame: number) => void} options.onFrame - the user asks for the frame that a line produced
+ * @param {import('./draft.js').ShownDraft | null} options.draft - the text from before a reload
  * @param {Omit<Parameters<typeof createDraftSaver>[0], 'onRestore'>} options.drafts
  */
-export function createEditor({ container, field, host, list, undo, diagnostic, lab, onFrame, drafts }) {
+export function createEditor({ container, field, host, list, undo, diagnostic, lab, onFrame, draft, drafts }) {
   /** The script that the current run was opened with. */
   let own = '';
   /** Whether that script is the user's work, and so worth keeping even if it is unchanged. */
   let isOwnEdited = false;
-  const saveDraft = createDraftSaver({ ...drafts, onRestore: (text) => script.put(text) });
+  /** The text before the next edit; null while all of it is being replaced. @type {string | null} */
+  let lastText = draft?.text ?? '';
+  const saver = createDraftSaver({ ...drafts, onRestore: put });
+  const isEdited = () => script.text() !== own || isOwnEdited;
+  const keep = () => saver.noteShown(isEdited() ? script.text() : null, !container.hidden);
   const onInput = () => {
+    if (script.text() !== lastText) saver.save(script.text(), lastText, isEdited());
+    lastText = script.text();
     keep();
     problems.checkSoon();
   };
   const script = createScriptField({ field, host, undo, onInput, onFrame });
-  if (drafts.draft?.isShown) script.begin(drafts.draft.text);
+  if (draft) script.begin(draft.text);
   const problems = createProblems(list, script);
   const isShown = () => !container.hidden && script.text() === own;
   /** @type {ReturnType<typeof import('./progress.js').createProgress> | null} */
   let progress = null;
 
-  function keep() {
-    saveDraft(script.text() !== own || isOwnEdited ? script.text() : null, !container.hidden);
+  /** Replaces the text, whose draft stays. @param {string} text */
+  function put(text) {
+    lastText = null;
+    script.put(text);
   }
 
   /** Loaded when the editor first opens. */
@@ -62,13 +71,14 @@ export function createEditor({ container, field, host, list, undo, diagnostic, l
   /**
    * Shows the current run's script.
    * @param {string} text
-   * @param {string | null} draft - the unsaved text from when that run was last shown
-   * @param {boolean} isEdited - whether the user wrote the run's script
+   * @param {string | null} unrun - the editor's text from when that run was last shown, if it differed
+   * @param {boolean} isWritten - whether the user wrote the run's script
    */
-  function show(text, draft, isEdited) {
+  function show(text, unrun, isWritten) {
     own = text;
-    isOwnEdited = text !== '' && (isEdited || draft === text);
-    script.begin(draft ?? text);
+    isOwnEdited = text !== '' && (isWritten || unrun === text);
+    script.begin(unrun ?? text);
+    lastText = script.text();
     keep();
     diagnostic.hidden = true;
     if (!container.hidden) void problems.check();
@@ -95,24 +105,29 @@ export function createEditor({ container, field, host, list, undo, diagnostic, l
   }
 
   dismissOnReturn(diagnostic, lab);
-  container.addEventListener('keydown', (event) => {
-    if (event.key !== 'F8') return;
-    event.preventDefault();
-    problems.selectNext();
-  });
+  onKey(container, 'F8', problems.selectNext);
 
   return {
     open,
     isOpen: () => !container.hidden,
     text: script.text,
     draft: () => (script.text() === own ? null : script.text()),
-    put: script.put,
+    put,
     show,
     showError,
     check,
     follow: () => progress?.follow(),
     upToCaret: async () => (await loadProgress()).upToCaret(),
   };
+}
+
+/** @param {HTMLElement} container @param {string} key @param {() => void} act */
+function onKey(container, key, act) {
+  container.addEventListener('keydown', (event) => {
+    if (event.key !== key) return;
+    event.preventDefault();
+    act();
+  });
 }
 
 /**

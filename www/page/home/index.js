@@ -1,10 +1,10 @@
 /**
  * The home screen. Each protocol's cluster is an ordinary run of the page. Once the visitor has changed it, it stays
- * until *Start again*: behind other runs, and across a reload.
+ * until *Start again*: behind other runs, and across a reload. After that, and on a later visit, it is in the library.
  */
 
 import { HomeCluster } from './cluster.js';
-import { forgetCluster, keepCluster, keptCluster } from './kept.js';
+import { forgetCluster, keepCluster, keptCluster, storedKeyOf } from './kept.js';
 import { homePart, loadHomes } from './screen.js';
 import { inRun } from '../in-run.js';
 import { OWN, isHome } from '../runs/runs.js';
@@ -29,7 +29,7 @@ export class HomeScreen {
   #shown = null;
   #timer = 0;
 
-  /** @param {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'autosave' | 'warn'>} page */
+  /** @param {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'autosave' | 'undo' | 'warn'>} page */
   constructor(page) {
     this.#page = page;
     inRun.again.addEventListener('click', () => this.#startAgain());
@@ -59,26 +59,43 @@ export class HomeScreen {
 
   /** @param {Home} home */
   #start(home) {
-    const { navigation, warn } = this.#page;
+    const { navigation, autosave, warn } = this.#page;
     const options = { scenario: OWN, startAt: '0s', past: keptCluster(home.key, warn), isInPlace: true };
     const run = navigation.open(`${home.script.join('\n')}\n`, options);
+    const key = options.past && storedKeyOf(home.key);
+    if (key) autosave.adopt(run, key);
     run.cluster = new HomeCluster(run.element, home);
     setScreen(run, 'home');
     history.replaceState(entryOf(run), '');
   }
 
   #startAgain() {
-    if (!this.#shown) return;
-    const { home } = this.#shown;
-    this.#page.runs.shown().cluster = null;
-    forgetCluster(home.key);
-    this.#start(home);
+    const cluster = this.#shown;
+    if (!cluster) return;
+    const { runs, undo } = this.#page;
+    const run = runs.shown();
+    if (cluster.isChanged()) {
+      run.hasWork = true;
+      setScreen(run, 'tools');
+      undo.offer(() => this.#returnTo(run, cluster));
+    }
+    run.cluster = null;
+    forgetCluster(cluster.home.key);
+    this.#start(cluster.home);
+  }
+
+  /** @param {import('../runs/runs.js').Run} run @param {HomeCluster} cluster - its own, before *Start again* */
+  #returnTo(run, cluster) {
+    run.cluster = cluster;
+    setScreen(run, 'home');
+    this.#page.navigation.show(run);
+    history.replaceState(entryOf(run), '');
   }
 
   #keep() {
-    const { runs } = this.#page;
-    for (const { cluster } of [runs.shown(), ...runs.others()])
-      if (cluster?.lab && cluster.isChanged()) keepCluster(cluster.home.key, cluster.lab);
+    const { runs, autosave } = this.#page;
+    for (const run of [runs.shown(), ...runs.others()])
+      if (run.cluster?.isChanged()) keepCluster(run.cluster, autosave.keyOf(run));
   }
 
   /** Follows the shown run, and goes on doing so while that is on this screen. */

@@ -1,6 +1,6 @@
 /**
- * Keeps the clusters that a visitor has changed on the home screen across a reload. They belong to the browser's tab and
- * go with it, so a new visit starts on real workers, and the library does not fill up with them.
+ * Keeps the clusters that a visitor has changed on the home screen across a reload. They belong to the browser's tab, so
+ * a new visit starts on real workers, and finds them among the stored runs.
  */
 
 import { isSaving, setSetting, setting } from '../storage/store.js';
@@ -9,17 +9,35 @@ import { readRecord } from '../../run/saved/record.js';
 
 /** The sessionStorage prefix of a protocol's saved run. */
 const KEPT = 'consensus-lab.home.';
+/** The sessionStorage prefix of its key among the stored runs. */
+const STORED_AS = 'consensus-lab.home-key.';
 
 /** @param {string} key - the protocol's */
 export function forgetCluster(key) {
-  setSetting(KEPT + key, null, 'sessionStorage');
+  for (const prefix of [KEPT, STORED_AS]) setSetting(prefix + key, null, 'sessionStorage');
 }
 
-/** @param {string} key @param {import('../../run/saved/journal.js').JournalledLab} lab */
-export function keepCluster(key, lab) {
+/**
+ * The key among the stored runs that a kept cluster goes on using. A duplicate of the tab needs one of its own.
+ * @param {string} key - the protocol's
+ */
+export function storedKeyOf(key) {
+  const [arrival] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
+  return arrival?.type === 'reload' ? setting(STORED_AS + key, 'sessionStorage') : null;
+}
+
+/** @param {import('./cluster.js').HomeCluster} cluster @param {string | null} storedKey */
+export function keepCluster({ home: { key }, lab, element }, storedKey) {
   if (!isSaving()) return forgetCluster(key);
+  if (!lab) return;
+  setSetting(STORED_AS + key, storedKey, 'sessionStorage');
+  const removed = element.shownView?.removed ?? [];
   // Trails would take too long while the page closes, and a recording has checksums of its own.
-  const saved = captureRun(lab, { isFree: true, address: '', tab: 'over-time', unit: 'key' }, { hasTrails: false });
+  const saved = captureRun(
+    lab,
+    { isFree: true, address: '', tab: 'over-time', unit: 'key', removed },
+    { hasTrails: false },
+  );
   if ('text' in saved) setSetting(KEPT + key, saved.text, 'sessionStorage');
 }
 

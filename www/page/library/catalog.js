@@ -3,10 +3,11 @@
  */
 
 import { chaptersDone, starsWon } from '../guides/guide-progress.js';
+import { draftEntry } from './draft-entries.js';
 import { missionEntry, scenarioEntry, storyEntry, tourEntry } from './library.js';
 import { loadEngine } from '../../run/open.js';
 import { clockOf } from '../../element/scene.js';
-import { clock, count } from '../../text/format.js';
+import { clock, count, dateAndTime } from '../../text/format.js';
 
 /**
  * A story's place among its protocol's, its line in the library, the rules that “Break it” turns off, and search terms.
@@ -105,9 +106,16 @@ export function storiesIn(scenarios, key) {
  * @param {import('../../engine/messages.js').Setup | undefined} setup - the current run's setup, if it has opened
  * @param {import('../runs/runs.js').Run[]} others
  * @param {import('../storage/stored-runs.js').StoredRun[]} stored - the edited runs that are not open
+ * @param {import('../storage/drafts.js').Draft[]} [drafts]
  * @returns {import('./picker.js').Group[]}
  */
-export function groupsOf({ listed, whyNoList, tours, missions, homes, ruleTitles }, setup, others, stored) {
+export function groupsOf(
+  { listed, whyNoList, tours, missions, homes, ruleTitles },
+  setup,
+  others,
+  stored,
+  drafts = [],
+) {
   // The shown protocol comes first, and within a protocol its stories.
   const rankOf = (/** @type {Scenario} */ { id, protocol }) =>
     (protocol === setup?.protocol.key ? 0 : 2) + (id.includes('/story-') ? 0 : 1);
@@ -130,6 +138,7 @@ export function groupsOf({ listed, whyNoList, tours, missions, homes, ruleTitles
     ...on('runs', [
       { title: 'Open runs', entries: open },
       { title: 'Stored in this browser', entries: closed },
+      { title: 'Drafts', entries: drafts.map(draftEntry) },
     ]),
     ...on(
       'stories',
@@ -205,7 +214,7 @@ function storedWords({ record: { title, branches, actions, removed = [] }, entry
     kept > 1 && count(kept, 'branch', 'branches'),
     changes > 0 && count(changes, 'action'),
     about.draft && 'your unsaved script',
-    savedAt > 0 && new Date(savedAt).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' }),
+    savedAt > 0 && dateAndTime(savedAt),
   ];
   return [title, holds.filter(Boolean).join(', ')].filter(Boolean).join(' · ');
 }

@@ -14,6 +14,7 @@ import {
   fetchTours,
   groupsOf,
 } from './catalog.js';
+import { DRAFT } from './draft-entries.js';
 import { takeMission, takeTour } from '../guides/guides.js';
 import { loadHomes } from '../home/screen.js';
 import { createPicker } from './picker.js';
@@ -21,6 +22,7 @@ import { FIRST_LESSON } from '../runs/routes.js';
 import { OWN } from '../runs/runs.js';
 import { entryOf, screenOf } from '../runs/screens.js';
 import { freePlayScript, openCluster } from '../settings.js';
+import { discardDraft, listDrafts } from '../storage/drafts.js';
 import { hasScriptsSeed } from '../../engine/script.js';
 
 /** @typedef {import('../runs/runs.js').Run} Run */
@@ -40,6 +42,7 @@ export class LibraryMenu {
     onChoose: (id) => void this.choose(id),
     onDiscard: (id) => {
       if (id.startsWith(STORED)) this.#page.autosave.discard(id.slice(STORED.length));
+      else if (id.startsWith(DRAFT)) discardDraft(id.slice(DRAFT.length));
       else this.#page.runs.discard(runOf(id));
       void this.fill();
     },
@@ -53,6 +56,8 @@ export class LibraryMenu {
     byId('scenario').addEventListener('focus', async () => {
       page.autosave.refresh();
       byId('scenarios').setAttribute('aria-busy', 'true');
+      // Typing changes the drafts without notice.
+      void this.fill();
       if (await fetchTours(page.catalog)) await this.fill();
       byId('scenarios').removeAttribute('aria-busy');
     });
@@ -63,7 +68,7 @@ export class LibraryMenu {
     await catalog.listing;
     catalog.homes = (await loadHomes()).map(({ key }) => key);
     const others = runs.others().filter((run) => screenOf(run) !== 'home');
-    this.#picker.fill(groupsOf(catalog, runs.shown().element.lab?.setup, others, autosave.stored()));
+    this.#picker.fill(groupsOf(catalog, runs.shown().element.lab?.setup, others, autosave.stored(), listDrafts()));
   }
 
   /** Names a lesson in the field. Any other run has its title above its cards. */
@@ -95,6 +100,10 @@ export class LibraryMenu {
     if (id === NEW_PROTOCOL) return page.drawers.plugins.create();
     if (id === COURSES) return location.assign(CONTENTS);
     if (id.startsWith(STORED)) return page.autosave.open(id.slice(STORED.length));
+    if (id.startsWith(DRAFT)) {
+      const draft = listDrafts().find(({ key }) => DRAFT + key === id);
+      return draft ? page.drawers.openDraft(draft) : page.notify('That draft was discarded in another tab.');
+    }
     if (id.startsWith(PROTOCOL)) return openCluster(page, id.slice(PROTOCOL.length));
     if (id.startsWith(REAL_TIME)) return location.assign(`#home/${id.slice(REAL_TIME.length)}`);
     if (id.startsWith('tour ')) return takeTour(page, id.slice('tour '.length));

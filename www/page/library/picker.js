@@ -197,10 +197,7 @@ function countWords(left, tab) {
     stories: 'Watch one work, then break it. ✗ shows a failure.',
     tours: 'Each guides you step by step.',
     protocols: 'A cluster without a script.',
-    runs:
-      some === 0
-        ? 'No other run is open.'
-        : `Other runs: ${some}. An edited run stays in this browser until you discard it.`,
+    runs: some === 0 ? 'No other run is open.' : 'Edited runs and drafts stay in this browser until you discard them.',
   };
   return `${words[tab]} Type to search all scenarios; ← → change the tab.`;
 }

@@ -14,7 +14,7 @@ import { entryOf, screenOf, setScreen } from '../runs/screens.js';
 import { loadEngine, messageOf } from '../../run/open.js';
 import { setAttribute, setText, show } from '../../view/dom.js';
 
-/** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'warn'>} Page */
+/** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'undo' | 'warn'>} Page */
 /** @typedef {import('../../element/actions/declared-offers.js').Home} Home */
 /** @typedef {import('../runs/runs.js').Run} Run */
 /** @typedef {import('./catalog.js').Scenario} Scenario */
@@ -36,7 +36,7 @@ function openAtOwnTables(element, keywords) {
   element.addEventListener('lab-ready', seek, { once: true });
 }
 
-/** Opens a story without its rules, in the current entry of the browser's history. @param {Page} page @param {string} id */
+/** Opens a story without its rules, in the current entry of the browser's history. @param {Omit<Page, 'undo'>} page @param {string} id */
 export async function openBroken({ runs, navigation, catalog, warn }, id) {
   const before = runs.shown();
   const scenario = (await catalog.listing).find((one) => one.id === id);
@@ -62,7 +62,7 @@ export async function openBroken({ runs, navigation, catalog, warn }, id) {
 }
 
 /** @param {Page} page @returns {() => Promise<void>} draws the links of the shown run */
-export function createStoryLinks({ runs, catalog }) {
+export function createStoryLinks({ runs, catalog, undo }) {
   /** @param {Home[]} homes */
   function draw(homes) {
     const run = runs.shown();
@@ -74,6 +74,8 @@ export function createStoryLinks({ runs, catalog }) {
     drawStoryLinks(homes.find((one) => one.key === key)?.stories ?? links.slice(0, LINKS), `#${idOf(run)}`);
   }
 
+  // It is “Start again” then. The changed story stays open, in the previous entry of the browser's history.
+  inRun.other.addEventListener('click', () => hasWork(runs.shown()) && undo.offer(() => history.back()));
   document.addEventListener('lab-framechange', ({ target }) => {
     const run = runs.shown();
     if (target === run.element && screenOf(run) === 'story') drawWays(run, catalog.listed);

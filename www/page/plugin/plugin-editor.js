@@ -4,9 +4,10 @@
  */
 
 import { crc32 } from '../../engine/crc32.js';
-import { loadEngine } from '../../run/open.js';
+import { loadEngine, messageOf } from '../../run/open.js';
 import { readPlugin } from '../../run/plugin-code.js';
 import { sendCommand } from '../../view/guide.js';
+import { lastProtocol } from '../storage/drafts.js';
 import { download } from '../share/download.js';
 import { createResults, savedTestOf } from './results.js';
 import { createSearching } from './searching.js';
@@ -61,7 +62,7 @@ function assemble(page, tools) {
   const searching = createSearching({ onChange, onFound });
   const session = createSession(page, tools, { onEdit: searching.cancel, onChange });
   const draw = createResults(page, session, searching);
-  const { pane, store, apply, replace } = session;
+  const { pane, apply, replace } = session;
   const { buttons, source } = pane;
   const search = (isLonger = false) => {
     buttons.search.focus();
@@ -81,7 +82,7 @@ function assemble(page, tools) {
   buttons.download.onclick = () =>
     download(source.text(), `${lab()?.setup.protocol.key ?? 'protocol'}.js`, 'text/javascript');
   buttons.template.onclick = async () => replace(await sourceOf());
-  buttons.restore.onclick = () => replace(store.other(source.text()) ?? source.text());
+  buttons.restore.onclick = () => replace(lastProtocol(source.text()) ?? source.text());
 
   /** Reports an error, or the warnings, that the shown run meets while it plays. */
   function showError() {
@@ -117,7 +118,7 @@ function assemble(page, tools) {
 
 /** @param {Page} page @param {Tools} tools */
 export function createPluginEditor(page, tools) {
-  const { pane, store, drafts, lab, shownCode, enter, apply, begin, replace, open } = assemble(page, tools);
+  const { pane, pending, lab, shownCode, enter, apply, begin, replace, open } = assemble(page, tools);
   /** The run that was shown last, and its protocol. */
   let last = { id: page.shownRun().id, key: lab()?.setup.protocol.key };
   /** The runs for which the editor has had its chance to open by itself. */
@@ -130,7 +131,17 @@ export function createPluginEditor(page, tools) {
     pane.container.scrollIntoView({ block: 'nearest' });
   }
 
+  /** @param {Plugin} plugin */
+  async function take({ js = '', from }) {
+    replace(js, from);
+    // This cancels the replay that typing would start. A second one would undo what the user has done after the first.
+    enter('trying');
+    await openToType();
+    await apply();
+  }
+
   return {
+    openDraft: take,
     close: () => void open(false),
     /** Follows the shown run. Going back to one with an earlier version of the text keeps the text. */
     async follow() {
@@ -147,7 +158,7 @@ export function createPluginEditor(page, tools) {
       seen.add(run);
       last = { id: run.id, key: protocol.key };
       if (isOther && !isOwn) enter('idle');
-      if (isKept) drafts.set(code, pane.source.text());
+      if (isKept) pending.set(code, pane.source.text());
       else if (typeof core === 'object' && core.js !== undefined) begin(core.js, core);
       else return isOther ? open(false) : undefined;
       if (!page.hasRoom()) return open(!pane.container.hidden && !run.guide);
@@ -164,24 +175,21 @@ export function createPluginEditor(page, tools) {
       }
       await openToType();
     },
-    /** Opens the saved source, or else the template. */
+    /** Opens the user's latest protocol, or else the template. */
     async create() {
-      begin(store.saved() || (await sourceOf()));
+      begin(lastProtocol() ?? (await sourceOf()));
       await open(true);
       pane.source.focus();
       await apply({ isNew: true });
       pane.container.scrollIntoView({ block: 'nearest' });
     },
-    /** @param {File} file */
+    /** Rejects, and changes nothing, unless the file loads as a plug-in. @param {File} file */
     async openFile(file) {
       const plugin = await readPlugin(file, file.name);
-      if (plugin.js === undefined) {
-        const { script } = await tryOut(plugin, null, new AbortController().signal);
-        return page.run(script, plugin);
-      }
-      replace(plugin.js);
-      await openToType();
-      await apply();
+      const { script } = await tryOut(plugin, null, new AbortController().signal).catch((error) => {
+        throw new Error(`${file.name} was not opened. ${messageOf(error)}`);
+      });
+      return plugin.js === undefined ? page.run(script, plugin) : take(plugin);
     },
   };
 }

@@ -4,9 +4,11 @@
  */
 
 import { messageOf } from '../../run/open.js';
-import { ownPlugin } from '../../run/plugin-code.js';
+import { ownPlugin, sharedSource } from '../../run/plugin-code.js';
 import { setPagePlugin } from '../runs/core-query.js';
 import { createScriptField } from '../editor/script-field.js';
+import { lastProtocol } from '../storage/drafts.js';
+import { setSetting, setting } from '../storage/store.js';
 
 /** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
 
@@ -21,18 +23,18 @@ import { createScriptField } from '../editor/script-field.js';
  * @property {(message: string) => void} showError
  */
 
-/** The localStorage key of the user's source. */
-const SAVED = 'consensus-lab.plugin';
+/** The sessionStorage key of the code that this tab has last run. Its address has only a checksum of that. */
+const SHOWN = 'consensus-lab.shown-plugin';
 
 /** Passed to the editor, because importing them would split the chunks of a page that never opens it. */
-const TOOLS = { SAVED, createScriptField };
+const TOOLS = { createScriptField };
 /** @typedef {typeof TOOLS} Tools */
 
 /** @returns {Plugin | undefined} */
-function savedPlugin() {
+function shownBeforeReload() {
   try {
-    const js = localStorage.getItem(SAVED);
-    return js ? { js } : undefined;
+    const { js, from } = JSON.parse(setting(SHOWN, 'sessionStorage') ?? '{}');
+    return typeof js === 'string' ? { js, from } : undefined;
   } catch {
     return undefined;
   }
@@ -40,28 +42,38 @@ function savedPlugin() {
 
 /** @param {Page} page */
 export function createPlugins(page) {
-  /** The last plug-in that was the user's own. */
-  let own = savedPlugin();
+  const js = lastProtocol();
+  /** The last plug-in that was the user's own. @type {Plugin | undefined} */
+  let own = js === undefined ? undefined : { js };
+  let beforeReload = shownBeforeReload();
   setPagePlugin(undefined, own);
   /** @type {ReturnType<typeof import('./plugin-editor.js').createPluginEditor> | undefined} */
   let editor;
 
+  const loadEditor = () =>
+    import('./plugin-editor.js').then(({ createPluginEditor }) => (editor ??= createPluginEditor(page, TOOLS)));
   /** @param {(loaded: NonNullable<typeof editor>) => Promise<void>} use */
   const withEditor = (use) =>
-    import('./plugin-editor.js')
-      .then(({ createPluginEditor }) => use((editor ??= createPluginEditor(page, TOOLS))))
+    loadEditor()
+      .then(use)
       .catch((error) => page.showError(messageOf(error)));
 
   page.opener.addEventListener('click', () => withEditor((loaded) => loaded.toggle()));
   return {
     own: () => own,
+    /** The code that the address most likely names. */
+    forAddress: () => beforeReload ?? own,
     create: () => withEditor((loaded) => loaded.create()),
-    openFile: (/** @type {File} */ file) => withEditor((loaded) => loaded.openFile(file)),
+    openFile: async (/** @type {File} */ file) => (await loadEditor()).openFile(file),
+    openDraft: (/** @type {Plugin} */ plugin) => withEditor((loaded) => loaded.openDraft(plugin)),
     close: () => editor?.close(),
     /** Follows the shown run. @param {import('../../engine/messages.js').Setup} setup */
     show(setup) {
       const plugin = ownPlugin(setup);
       if (plugin && !plugin.from) own = plugin;
+      beforeReload = undefined;
+      const code = plugin?.js === undefined ? null : JSON.stringify({ js: sharedSource(plugin), from: plugin.from });
+      setSetting(SHOWN, code, 'sessionStorage');
       setPagePlugin(plugin, own);
       page.opener.hidden = typeof setup.core !== 'object' || setup.core.wasm !== undefined;
       if (editor) void editor.follow();

@@ -3,9 +3,10 @@
 import { messageOf } from '../../run/open.js';
 import { sendCommand } from '../../view/guide.js';
 import { readCoreQuery } from '../runs/core-query.js';
+import { lastProtocol, saveDraft } from '../storage/drafts.js';
 import { withoutMap } from './bundle.js';
 import { createPane } from './pane.js';
-import { createDrafts, createStore } from './store.js';
+import { createPendingEdits } from './pending-edits.js';
 import { comparisonOf, tryOut } from './trial.js';
 
 /** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
@@ -13,7 +14,7 @@ import { comparisonOf, tryOut } from './trial.js';
 /** @typedef {ReturnType<typeof createSession>} Session */
 /**
  * @typedef {object} State
- * @property {Plugin['from']} from - set while the text is a stranger's, which is not saved as the user's code
+ * @property {Plugin['from']} from - set while the text is a stranger's, which never counts as the user's code
  * @property {WeakMap<Plugin, string>} versions - the plug-ins that the text has been, each with its source
  * @property {string | null} lastText - the text before the last change; null if that replaced all of it
  * @property {'idle' | 'trying' | 'refused'} phase - of the last edit
@@ -26,7 +27,7 @@ const KEPT = 'The last good run is kept.';
 
 /** @param {State} state */
 function storageNote({ isSaved }) {
-  if (!isSaved) return 'The browser cannot store the code, so a reload would lose it.';
+  if (!isSaved) return 'The browser cannot store the code. Download it before you close the tab.';
   return readCoreQuery(location.href, 'plugin').core
     ? 'Edits do not change the served file. “Download” saves them.'
     : '';
@@ -67,9 +68,8 @@ function placed(error) {
  * @param {import('./plugins.js').Tools} tools
  * @param {{onEdit: () => void, onChange: () => void}} listener
  */
-export function createSession(page, { SAVED, createScriptField }, { onEdit, onChange }) {
-  const store = createStore(SAVED);
-  const drafts = createDrafts();
+export function createSession(page, { createScriptField }, { onEdit, onChange }) {
+  const pending = createPendingEdits();
   const pane = createPane(createScriptField, onInput);
   const { source, report } = pane;
   /** @type {State} */
@@ -88,16 +88,16 @@ export function createSession(page, { SAVED, createScriptField }, { onEdit, onCh
     state.phase = phase;
     pane.label.textContent = state.from ? `Code from this ${state.from}` : '';
     pane.buttons.adopt.hidden = !state.from;
-    pane.buttons.restore.hidden = !store.other(source.text());
+    pane.buttons.restore.hidden = !lastProtocol(source.text());
     onChange();
   }
 
   function onInput() {
     const text = source.text();
     if (text === state.lastText) return;
-    if (!state.from) state.isSaved = store.save(text, state.lastText);
+    state.isSaved = saveDraft({ kind: 'protocol', text, from: state.from }, state.lastText);
     state.lastText = text;
-    drafts.set(shownCode() ?? text, text);
+    pending.set(shownCode() ?? text, text);
     onEdit();
     enter('trying');
     timer = window.setTimeout(apply, TYPING_MS);
@@ -124,7 +124,7 @@ export function createSession(page, { SAVED, createScriptField }, { onEdit, onCh
       report(trial.error ? KEPT : storageNote(state) + trial.warnings, trial.error);
       Object.assign(pane.buttons.failing, { hidden: !trial.error, onclick: show });
       if (trial.error) return enter('refused');
-      for (const code of [shownCode(), state.versions.get(plugin)]) if (code) drafts.set(code, code);
+      for (const code of [shownCode(), state.versions.get(plugin)]) if (code) pending.set(code, code);
       await show();
       await page.shownRun().element.ready;
       if (!signal.aborted) enter('idle');
@@ -140,18 +140,20 @@ export function createSession(page, { SAVED, createScriptField }, { onEdit, onCh
     // The textarea does the same, which must not count as an edit.
     original = given.replace(/\r\n?/g, '\n');
     const code = withoutMap(original);
-    const text = plugin ? drafts.of(code) : code;
+    const text = plugin ? pending.of(code) : code;
     Object.assign(state, { from: plugin?.from, lastText: text, versions: new WeakMap(plugin ? [[plugin, code]] : []) });
     source.begin(text);
     report('');
     enter('idle');
   }
 
-  /** Replaces the text by one that is the user's own. @param {string} text */
-  function replace(text) {
-    Object.assign(state, { from: undefined, lastText: null });
+  /** Replaces the text, which stays as a draft. @param {string} text @param {Plugin['from']} [from] */
+  function replace(text, from) {
+    // It may be the code of an earlier run, which the new text is about to replace as well.
+    if (!state.from) saveDraft({ kind: 'protocol', text: source.text() }, null);
+    Object.assign(state, { from, lastText: null });
     source.put(text);
   }
 
-  return { pane, store, drafts, state, shownCode, version, enter, apply, begin, replace };
+  return { pane, pending, state, shownCode, version, enter, apply, begin, replace };
 }

@@ -101,7 +101,7 @@ function aim({ runs, drawers }, { kind, name }) {
   if (src) Object.assign(element, { src, startAt: 'first-failure' });
   if (plugin) element.plugin = plugin;
   // A link with the user's own code is not a stranger's.
-  if (kind === 'link' && !element.core && !element.plugin) element.pluginCode = drawers.plugins.own();
+  if (kind === 'link' && !element.core && !element.plugin) element.pluginCode = drawers.plugins.forAddress();
   if (['story', 'scenario', 'unknown'].includes(kind)) element.scenario = name;
   if (kind !== 'story') return;
   run.scenario = name;

@@ -22,10 +22,9 @@ import { STAGING } from '../../element/tour/question.js';
 
 /**
  * `hasWork`: it is known to have the user's work. `given`: the number of actions with which it opened. `address`: the
- * URL fragment from when it was last shown. `cluster`: the home screen has started it. `hasUsedTools`: its drawer has
- * been open.
+ * URL fragment from when it was last shown. `cluster`: the home screen has started it.
  * @typedef {Omit<About, 'isPresented' | 'isStory'> & {id: number, element: ConsensusLab, hasWork: boolean, given: number | null,
- *   address: string, hasUsedTools?: boolean, cluster?: import('../home/cluster.js').HomeCluster | null}} Run
+ *   address: string, cluster?: import('../home/cluster.js').HomeCluster | null}} Run
  */
 
 /**
@@ -196,7 +195,8 @@ export function hasWork(run) {
     (action.do === 'act' ? !(lines.includes(action.line) || isSwitch(action.line)) : action.do === 'strike');
   const actions = given === null ? [] : actionsOf(run).slice(given);
   const { realTime } = /** @type {import('../../run/saved/journal.js').JournalledLab | null} */ (run.element.lab) ?? {};
-  return run.hasWork || realTime?.hasActed || run.isEdited || run.draft !== null || actions.some(isOwn);
+  const hasActed = realTime?.hasActed || run.cluster?.isChanged();
+  return run.hasWork || hasActed || run.isEdited || run.draft !== null || actions.some(isOwn);
 }
 
 /** @param {Run} run @returns {About} */

@@ -267,7 +267,10 @@ export async function openEmbed(offer) {
     let message = '';
     try {
       const { frames: steps, ...figure } = chosen ? await showStory(await chosen.read()) : await showSteps();
-      snippet.value = toEmbed({ ...run, js: sharedSource(own), ...figure }, { core, plugin, frames: steps, ...look, style });
+      snippet.value = toEmbed(
+        { ...run, js: sharedSource(own), ...figure },
+        { core, plugin, frames: steps, ...look, style },
+      );
     } catch (error) {
       const line = diagnosticOf(error)?.line;
       message = `${line ? `Line ${line}: ` : ''}${messageOf(error)}`;

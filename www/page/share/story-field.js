@@ -1,10 +1,13 @@
 /**
- * The embed dialog's field with the script of a story, and the buttons that save the story.
+ * The embed dialog's field with the script of a story, and the buttons that save the story. A reworded script is a
+ * draft, which the dialog shows again for the same story.
  */
 
+import { crc32 } from '../../engine/crc32.js';
 import { messageOf } from '../../run/open.js';
 import { warningsOf } from '../../run/time/written-tables.js';
 import { h, setText } from '../../view/dom.js';
+import { listDrafts, saveDraft } from '../storage/drafts.js';
 import { cardsSvg } from './cards.js';
 import { withLab, writeStory } from './story-script.js';
 
@@ -13,7 +16,7 @@ import { withLab, writeStory } from './story-script.js';
  * @param {() => Promise<import('../../element.js').ConsensusLab>} untilPreviewed - rejects if the script is invalid
  */
 export function createStoryField({ lab, series, save }, untilPreviewed) {
-  const field = h('textarea', { name: 'script', rows: 10, spellcheck: 'false' });
+  const field = h('textarea', { name: 'script', rows: 10, spellcheck: 'false', disabled: true });
   const remarks = h('p', { role: 'status' });
   /** @param {string} text @param {string} ending @param {string} type @param {() => Promise<string> | string} make */
   const saver = (text, ending, type, make) => {
@@ -27,6 +30,7 @@ export function createStoryField({ lab, series, save }, untilPreviewed) {
     });
     return button;
   };
+  const reset = h('button', { type: 'button', text: 'Use the generated words', hidden: true });
   const part = h(
     'div',
     { class: 'embed-story' },
@@ -37,23 +41,50 @@ export function createStoryField({ lab, series, save }, untilPreviewed) {
       { class: 'embed-buttons' },
       saver('Save the script', 'txt', 'text/plain', () => field.value),
       saver('Save as SVG', 'svg', 'image/svg+xml', async () => cardsSvg(await untilPreviewed())),
+      reset,
     ),
   );
   /** Says which tables are left out; undefined until the script is written. @type {string | undefined} */
   let note;
+  let generated = '';
+  let lastText = '';
+  let isStored = true;
+  const checksum = () => crc32(new TextEncoder().encode(generated));
+
+  /** @param {string} text */
+  function begin(text) {
+    field.value = text;
+    lastText = field.value;
+    reset.hidden = text === generated;
+  }
+
+  field.addEventListener('input', () => {
+    isStored = saveDraft({ kind: 'story', text: field.value, of: checksum() }, lastText);
+    lastText = field.value;
+    reset.hidden = lastText === generated;
+  });
+  reset.addEventListener('click', () => {
+    begin(generated);
+    field.focus();
+    field.dispatchEvent(new Event('change'));
+  });
 
   /** The script in the field, which the first call writes. Rejects unless it is a valid story. */
   async function read() {
     if (note === undefined) {
       setText(remarks, 'Writing the tables …');
       const story = await writeStory(lab, series).finally(() => setText(remarks, ''));
-      field.value = story.script;
+      generated = story.script;
+      const of = checksum();
+      begin(listDrafts('story').find((draft) => draft.of === of)?.text ?? generated);
+      field.disabled = false;
       note = story.note;
     }
     const script = field.value;
     const tables = await withLab(lab, script, (own) => own.writtenTables() ?? []);
     if (tables.length === 0) throw new Error('A story needs a table, such as “table The end” and “when at end”.');
-    setText(remarks, [note, ...warningsOf(tables)].join(' ').trim());
+    const unstored = isStored ? [] : ['The browser cannot store your words. Save the script before you close this.'];
+    setText(remarks, [...unstored, note, ...warningsOf(tables)].join(' ').trim());
     return script;
   }
 

@@ -3,11 +3,13 @@
  * others from the list.
  */
 
+import { followSaving, hasRefusedDraft, listDrafts } from './drafts.js';
 import { createRunWriter } from './run-writer.js';
-import { isHome } from '../runs/runs.js';
+import { hasWork, isHome } from '../runs/runs.js';
 import * as store from './store.js';
 import { createStoredNotice } from './stored-notice.js';
-import { SHOWN, cannotContinue, createStoredRuns, newKey } from './stored-runs.js';
+import { SHOWN, cannotContinue, createStoredRuns } from './stored-runs.js';
+import { showsTrace } from '../../element/scene.js';
 
 /** @typedef {import('../runs/runs.js').Run} Run */
 /** @typedef {import('./store.js').Entry} Entry */
@@ -35,7 +37,9 @@ import { SHOWN, cannotContinue, createStoredRuns, newKey } from './stored-runs.j
 /** The save interval during playback, and the debounce delay while paused. The URL has been updated by then. */
 const WRITE_AFTER_MS = 1000;
 /** Events after which a run may need saving. */
-const CHANGES = ['lab-ready', 'lab-framechange', 'lab-pause', 'lab-branch', 'lab-ruleschange'];
+const CHANGES = ['lab-ready', 'lab-framechange', 'lab-pause', 'lab-branch', 'lab-ruleschange', 'lab-branch-edit'];
+const FORGET_QUESTION =
+  'Delete all runs, scripts, protocols and stories that are stored in this browser? Those that are open stay until you close their tab.';
 
 /** @param {Options} options */
 export function createAutosave(options) {
@@ -64,6 +68,7 @@ export function createAutosave(options) {
     if (target === run.element && run !== autosave.current && !run.element.lab) turnTo(autosave, null);
   });
   window.addEventListener('pagehide', () => onPageHide(autosave));
+  window.addEventListener('beforeunload', (event) => wouldLoseWork(autosave) && event.preventDefault());
   window.addEventListener('pageshow', ({ persisted }) => persisted && store.setSetting(SHOWN, null, 'sessionStorage'));
   document.addEventListener('visibilitychange', () => document.hidden && flush(autosave));
   parts.box.checked = store.isSaving();
@@ -80,6 +85,8 @@ export function createAutosave(options) {
       const chosen = await stored.choose().catch((error) => report(options, error));
       return chosen?.run ?? stored.edited()[0];
     },
+    keyOf: (/** @type {Run} */ run) => writer.slots.get(run)?.key ?? null,
+    adopt: writer.adopt,
     stored: stored.edited,
     open: onOpen,
     discard: stored.discard,
@@ -154,6 +161,17 @@ function flush({ runs, writer, current }) {
     if (run === current || writer.slots.get(run)?.isConfirmed === false) writer.save(run, run === current);
 }
 
+/** Whether the user has work that should be stored, and cannot be. @param {Autosave} autosave */
+function wouldLoseWork({ runs, writer }) {
+  const isLost = (/** @type {Run} */ run) => {
+    const { lab } = run.element;
+    const slot = writer.slots.get(run);
+    // A trace is still in its file.
+    return lab && (slot?.isTooLarge || slot?.hasFailed) && !showsTrace(lab) && hasWork(run);
+  };
+  return store.isSaving() && (hasRefusedDraft() || [runs.shown(), ...runs.others()].some(isLost));
+}
+
 /** @param {Autosave} autosave */
 function onPageHide(autosave) {
   const { runs, writer, current } = autosave;
@@ -164,7 +182,9 @@ function onPageHide(autosave) {
   // A run that is being opened from its address is opened from it again.
   if (current !== runs.shown() && location.hash !== '') return;
   // Before the store has been read, the key from the last page still stands.
-  if (current) store.setSetting(SHOWN, writer.slots.get(current)?.key ?? '', 'sessionStorage');
+  if (!current) return;
+  // The home screen continues its clusters itself.
+  store.setSetting(SHOWN, isHome(current) ? '' : (writer.slots.get(current)?.key ?? ''), 'sessionStorage');
 }
 
 /** @param {Autosave} autosave @param {Run} run @param {boolean} isDiscarded */
@@ -218,13 +238,16 @@ function take(autosave, { key, entry: { problem: _, ...entry }, record }, isRelo
   onRestore(entry.about, isReload);
   /** Keeps the original, which the next save would overwrite. @param {string} problem @param {Entry | null} left */
   const setAside = (problem, left) => {
-    const [aside, original] = [newKey(), { ...entry, problem }];
+    const [aside, original] = [store.newKey(), { ...entry, problem }];
     void writer.put(run, left, entry.hasWork ? { [aside]: original } : {});
     if (entry.hasWork) stored.list(aside, original);
   };
   return {
     record: Promise.resolve(record),
-    onDiffer: () => setAside('This version plays the stored run differently. The original can be downloaded.', entry),
+    onDiffer(isStopped) {
+      const differs = 'This version plays the stored run differently. The original can be downloaded.';
+      setAside(isStopped ? 'The replay was stopped early. The whole run is still stored.' : differs, entry);
+    },
     refuse(why) {
       setAside(cannotContinue(why), null);
       run.hasWork = false;
@@ -236,10 +259,15 @@ function take(autosave, { key, entry: { problem: _, ...entry }, record }, isRelo
 /** @param {Autosave} autosave */
 async function switched(autosave) {
   const { parts, stored, notify } = autosave;
+  const hasStored = store.isUsed() || listDrafts().length > 0;
+  if (!parts.box.checked && hasStored && !confirm(FORGET_QUESTION)) {
+    parts.box.checked = true;
+    return;
+  }
   store.setSetting(store.SWITCH, parts.box.checked ? null : 'no');
   followSwitch(autosave);
   if (!store.isSaving()) {
-    const deleted = () => notify('Saving is off; the stored runs were deleted.');
+    const deleted = () => notify('Saving is off; the stored runs and drafts were deleted.');
     await store.empty().then(deleted, (error) => report(autosave, error));
   } else if (await write(autosave, Object.fromEntries(stored.all()))) notify('Saved. A reload will continue this run.');
 }
@@ -247,6 +275,9 @@ async function switched(autosave) {
 /** The switch applies to all tabs, and turning it off empties the store. @param {Autosave} autosave */
 function followSwitch(autosave) {
   autosave.parts.box.checked = store.isSaving();
+  followSaving();
+  if (!store.isSaving()) for (const key of autosave.stored.all().keys()) autosave.stored.list(key, null);
+  autosave.onList();
   for (const slot of autosave.writer.slots.values()) slot.isConfirmed = false;
   flush(autosave);
 }

@@ -14,7 +14,9 @@ import { claimKey } from './stored-runs.js';
 
 /**
  * A run's place in the store. `entry` is the last one that was written, and `isConfirmed` says that the write succeeded.
- * @typedef {import('./stored-runs.js').Claim & {entry: Entry | null, isConfirmed: boolean, isTooLarge: boolean}} Slot
+ * While it is under way, `hasFailed` is still about the one before.
+ * @typedef {import('./stored-runs.js').Claim & {entry: Entry | null, isConfirmed: boolean, hasFailed: boolean,
+ *   isTooLarge: boolean}} Slot
  */
 
 /**
@@ -36,12 +38,18 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
     const slot = slotOf(run);
     Object.assign(slot, { entry, isConfirmed: false });
     const isWritten = await write({ ...others, [slot.key]: entry });
-    if (slot.entry === entry) slot.isConfirmed = isWritten;
+    if (slot.entry === entry) Object.assign(slot, { isConfirmed: isWritten, hasFailed: !isWritten });
   }
 
-  /** @param {Run} run */
-  function slotOf(run) {
-    const slot = slots.get(run) ?? { ...claimKey(), entry: null, isConfirmed: true, isTooLarge: false };
+  /** @param {Run} run @param {string} [key] - under which this tab stored it before a reload */
+  function slotOf(run, key) {
+    const slot = slots.get(run) ?? {
+      ...claimKey(key),
+      entry: null,
+      isConfirmed: true,
+      hasFailed: false,
+      isTooLarge: false,
+    };
     slots.set(run, slot);
     return slot;
   }
@@ -60,8 +68,7 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
   function capture(run, isCurrent) {
     const { element, address } = run;
     const lab = /** @type {import('../../run/saved/journal.js').JournalledLab | null} */ (element.lab);
-    // The home screen keeps its own clusters, but one on which the tools have been used has its entry here too.
-    if (!lab || (isHome(run) && !run.hasUsedTools)) return;
+    if (!lab) return;
     run.hasWork = hasWork(run);
     // A stranger's code must not run unasked on the next visit.
     const isShown = isCurrent && !isHome(run) && ownPlugin(lab.setup)?.from === undefined;
@@ -70,8 +77,9 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
       return;
     }
     const slot = slotOf(run);
-    // Computing the trails of a run that is still growing would make it stutter.
-    const hasTrails = element.paused || document.hidden;
+    // Computing the trails of a run that is still growing would make it stutter. A home cluster is saved while its
+    // page closes, which leaves no time for them.
+    const hasTrails = !isHome(run) && (element.paused || document.hidden);
     const saved = captureRun(lab, { isFree: element.isFree, address, ...element.shownView }, { hasTrails });
     if ('error' in saved && !slot.isTooLarge)
       warn(`This run is not saved any more: ${saved.error}. The last saved state stays.`);
@@ -83,5 +91,5 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
     if (text !== undefined && !isStored) void put(run, { ...entry, savedAt: Date.now() });
   }
 
-  return { slots, put, save };
+  return { slots, put, save, adopt: slotOf };
 }

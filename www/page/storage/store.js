@@ -56,6 +56,8 @@ export const SWITCH = 'consensus-lab.keep';
 export const isSaving = () => setting(SWITCH) !== 'no';
 export const isUsed = () => setting(STORED) !== null;
 
+export const newKey = () => crypto.getRandomValues(new Uint32Array(3)).join('-');
+
 /** All entries by key, the latest first. @returns {Promise<Map<string, Entry>>} */
 export async function load() {
   const unwritten = unwrittenEntries();
@@ -74,8 +76,7 @@ export async function load() {
 /** @returns {[string, Entry][]} */
 function unwrittenEntries() {
   try {
-    const keys = Object.keys(localStorage).filter((name) => name.startsWith(UNWRITTEN));
-    const values = keys.map((name) => [name.slice(UNWRITTEN.length), JSON.parse(setting(name) ?? '')]);
+    const values = settingsFrom(UNWRITTEN).map(([key, json]) => [key, JSON.parse(json)]);
     const old = setting(OLD_UNWRITTEN, 'sessionStorage');
     return [...values, ...(old ? [['run', old]] : [])].map(([key, value]) => [key, entryOf(key, value)]);
   } catch {
@@ -129,13 +130,34 @@ export function setting(name, area = 'localStorage') {
   }
 }
 
-/** @param {string} name @param {string | null} value @param {'localStorage' | 'sessionStorage'} [area] */
+/**
+ * The settings whose names have a prefix, each with the rest of its name.
+ * @param {string} prefix
+ * @param {'localStorage' | 'sessionStorage'} [area]
+ * @returns {[string, string][]}
+ */
+export function settingsFrom(prefix, area = 'localStorage') {
+  try {
+    const names = Object.keys(window[area]).filter((name) => name.startsWith(prefix));
+    return names.map((name) => [name.slice(prefix.length), setting(name, area) ?? '']);
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * @param {string} name
+ * @param {string | null} value
+ * @param {'localStorage' | 'sessionStorage'} [area]
+ * @returns {boolean} false if the storage is unavailable or full
+ */
 export function setSetting(name, value, area = 'localStorage') {
   try {
     if (value === null) window[area].removeItem(name);
     else window[area].setItem(name, value);
+    return true;
   } catch {
-    // Storage is unavailable or full, which leaves only what IndexedDB has.
+    return false;
   }
 }
 

@@ -20,11 +20,8 @@ const LOCK = 'consensus-lab.run.';
 /** How long an unedited run is kept for its tab, which the browser may be restoring. */
 const PLACE_KEPT_MS = 24 * 3600 * 1000;
 
-export const newKey = () => crypto.getRandomValues(new Uint32Array(3)).join('-');
-
-/** A new key, which is locked until it is released or the tab closes. @returns {Claim} */
-export function claimKey() {
-  const key = newKey();
+/** Locks a key until it is released or the tab closes. @param {string} [key] @returns {Claim} */
+export function claimKey(key = store.newKey()) {
   let release = () => {};
   const released = new Promise((resolve) => {
     release = () => resolve(undefined);

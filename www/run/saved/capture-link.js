@@ -20,7 +20,12 @@ import { isDecided } from '../failure/verdict.js';
  * @param {{hasSource: boolean}} [content] - without its source, a plug-in's run opens only where that code is open
  * @throws {Error} if the run is too long for a link
  */
-export async function captureLink(lab, { unit, isFree, tab, hasActions, removed }, comparison = null, content = { hasSource: true }) {
+export async function captureLink(
+  lab,
+  { unit, isFree, tab, hasActions, removed },
+  comparison = null,
+  content = { hasSource: true },
+) {
   const status = lab.status();
   const { branch, frame, frames } = status;
   const marks = lab.marks(0);
