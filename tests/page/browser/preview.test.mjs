@@ -32,6 +32,9 @@ async function visit(open, url) {
   return page;
 }
 
+/** The page polls its server, and would log an error once that has stopped. */
+const leave = (page) => page.goto('about:blank');
+
 async function toSecondTable(page, headline) {
   await until(page, ({ shadowRoot }) => shadowRoot.querySelectorAll('.moment table').length === 3);
   await press(page, '.moment:nth-child(2) .moment-head');
@@ -68,6 +71,7 @@ eachBrowser.main('a served story follows each save, and an error leaves the last
     save(story('Sixth draft'));
     await poll(() => selected(page)).equal('Sixth draft');
     await poll(() => runsOf(page)).equal(2);
+    await leave(page);
   });
 });
 
@@ -78,6 +82,7 @@ eachBrowser('a served story that begins with an error opens once that is fixed',
     save(story('Second draft'));
     await toSecondTable(page, 'Second draft');
     await page.waitForSelector('#diagnostic[hidden]');
+    await leave(page);
   });
 });
 
