@@ -19,6 +19,10 @@ const isInSample = (_, index) => index % 12 === 0;
 const WITHOUT_STATUS =
   'This file does not say whether it is a counterexample: it has no known “status”. Apalache and “quint verify” write none.';
 
+/** One stored branch has played on after its crash, past two lines of its script. Its replay says so again. */
+const SKIPPED_LINES =
+  'Skipped: Line 14: No timer of s1 is running, so there is no “no_leader”. Skipped: Line 19: crash s1: s1 is not running.';
+
 /** A run is drawn with its notices before it is ready. Its cards then play it on, which can add others. */
 const NOTING = {
   before: early(() => {
@@ -108,6 +112,7 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
   eachBrowser(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
     const { shows, ...stored } = release.json('store.json');
     const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
+    if (release.name === 'b119abb5') last.notices = [SKIPPED_LINES];
     const page = await open('/tests/data/pages/blank.html', NOTING);
     await page.evaluate(async ({ runs, localStorage: settings }) => {
       const { put } = await import('/tests/support/browser/run-database.js');
