@@ -66,7 +66,8 @@ async function observe(command, input) {
   const cwd = await workplace();
   const out = path.join(cwd, 'out');
   rmSync(out, { recursive: true, force: true });
-  writeFiles(out, { old: 'longer than nothing\n'.repeat(10_000) });
+  const report = '<?xml version="1.0"?>\n<testsuites name="consensus-lab">\n';
+  writeFiles(out, { old: report + '<!-- longer than the new one -->\n'.repeat(10_000) });
   const result = await call(command, { cwd, env: { ...withoutRust(), SLURM_ARRAY_TASK_ID: '1' }, input });
   return { ...result, files: Object.fromEntries(filesUnder(out).map((file) => [file, readFileSync(file, 'utf8')])) };
 }
