@@ -5,7 +5,7 @@
 //! placeholders, so the indices of a description reach them across a [`Gap`].
 
 use std::any::Any;
-use std::fmt::Debug;
+use std::fmt::{self, Debug};
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
@@ -15,6 +15,33 @@ use crate::node::{ParamError, Roster};
 use crate::registry::Registration;
 use crate::system_model::SystemModel;
 use crate::walker::Walker;
+
+/// A declaration without which some runs are failures. It is displayed as the line that a plug-in's author writes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Exception {
+    /// No two requests have the same value.
+    UniqueValues,
+    /// A client sends a request again if it gets no answer.
+    ClientsRetry,
+    /// Only the first request can succeed.
+    OneShot,
+    /// A request with this verb may wait for ever.
+    MayBlock(String),
+    /// All nodes may keep refusing a request with this verb.
+    MayRefuse(String),
+}
+
+impl fmt::Display for Exception {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::UniqueValues => write!(f, "workload: {{ values: 'unique' }}"),
+            Self::ClientsRetry => write!(f, "workload: {{ clientsRetry: true }}"),
+            Self::OneShot => write!(f, "workload: {{ oneShot: true }}"),
+            Self::MayBlock(verb) => write!(f, "workload: {{ mayBlock: ['{verb}'] }}"),
+            Self::MayRefuse(verb) => write!(f, "workload: {{ mayRefuse: ['{verb}'] }}"),
+        }
+    }
+}
 
 /// The placeholders of a static table that a loaded protocol leaves unused.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -162,12 +189,17 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         None
     }
 
-    /// Actions like those of its workload, in which values repeat. Empty unless it leaves open whether they may.
-    fn actions_with_repeats(&self) -> &'static [(u32, &'static str)] {
-        &[]
+    /// What it declares of its clients and requests, so that a search does not blame it.
+    fn exceptions(&self) -> Vec<Exception> {
+        Vec::new()
     }
 
-    /// The requests of one run, with another value wherever only those actions would have sent one.
+    /// The verbs of its requests that its sequential model neither judges nor is told to ignore.
+    fn unjudged_verbs(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    /// The requests of one run, with another value wherever the generated workload has repeated one.
     fn without_repeats(&self, requests: &[String]) -> Vec<String> {
         requests.to_vec()
     }

@@ -16,7 +16,6 @@ use super::output_file::OutputOption;
 use super::plugins::TrustOption;
 use super::report::{JSON_VERSION, label, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions};
-use super::stall::Warning;
 use super::supervisor::{Stop, Supervisor};
 use super::system::shown;
 use super::{CallError, Context, Plugins, SEED, Status, args, explanation, lanes};
@@ -103,7 +102,6 @@ fn find(cx: &Context, find: &Find, plugins: &dyn Plugins, out: &mut dyn Write) -
     conclusion.details.extend(stopped.map(Stop::describe));
     let message = to_line(&conclusion);
     let found = known.found.as_ref();
-    let warning = conclusion.warning.as_ref().map(|stall| Warning::new(cx, stall));
     plugins.prefer_next_failure();
     let explained = found.and_then(|found| explanation::of_script(cx, &found.script));
     if find.is_json {
@@ -129,13 +127,11 @@ fn find(cx: &Context, find: &Find, plugins: &dyn Plugins, out: &mut dyn Write) -
             steps,
             script: found.map(|found| found.script.as_str()),
             explanation: explained.as_ref(),
-            warning,
             start: &report.start,
             basis: Basis::new(&conclusion, &report, stopped),
         };
         writeln!(out, "{}", to_json(&line))?;
     } else {
-        warning.iter().for_each(|warning| warning.print(known.protocol));
         for text in [&conclusion.summary].into_iter().chain(&conclusion.details) {
             write_wrapped(out, "# ", text)?;
         }
@@ -336,8 +332,6 @@ struct FindLine<'f> {
     steps: Option<Vec<&'f str>>,
     script: Option<&'f str>,
     explanation: Option<&'f Explanation>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    warning: Option<Warning>,
     start: &'f StartState,
     #[serde(flatten)]
     basis: Basis<'f>,

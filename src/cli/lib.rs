@@ -27,7 +27,6 @@ mod rust_starter;
 mod saved_run;
 mod search_options;
 mod shard;
-mod stall;
 mod status;
 mod supervisor;
 mod swarm;

@@ -20,7 +20,7 @@ use super::output_file::{OutputOption, add_to_folder};
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::shard::Shard;
 use super::system::{Interrupt, cannot_write, portable};
-use super::{CallError, Context, Plugins, Status, args, explanation, lanes, stall};
+use super::{CallError, Context, Plugins, Status, args, explanation, lanes};
 
 /// Unless a transport is named, a plug-in runs over sockets with this many seeds, and then with one in this many. Those
 /// runs take twice the events, and mostly test the sockets.
@@ -135,16 +135,12 @@ struct Source {
     own: Option<&'static Module>,
 }
 
-/// Names the lines of these modules' workloads that no run can play.
-pub fn warn_about_workloads(cx: &Context, modules: &[&Module]) {
-    let mut protocols = Vec::from_iter(modules.iter().map(|module| module.protocol));
-    protocols.sort_unstable();
-    protocols.dedup();
-    for info in protocols.into_iter().filter_map(|protocol| cx.registry.info(protocol)) {
-        for warning in swarm::workload_warnings(info) {
-            crate::output::print_error(&format!("{}: warning: {warning}", info.key));
-        }
+/// Refuses modules whose workloads would leave something untested.
+pub fn check_workloads(cx: &Context, modules: &[&Module]) -> Result<(), CallError> {
+    for info in modules.iter().filter_map(|module| cx.registry.info(module.protocol)) {
+        swarm::check_workload(info).map_err(|why| CallError::Usage(format!("{}: {}", info.key, why.message)))?;
     }
+    Ok(())
 }
 
 fn invalid(diagnostic: Diagnostic) -> CallError {
@@ -165,7 +161,7 @@ impl Swarm {
         };
         let mut sources = Vec::new();
         let modules = cx.select(self.protocol.as_deref(), self.transport)?;
-        warn_about_workloads(cx, &modules);
+        check_workloads(cx, &modules)?;
         for module in modules {
             let mut swarm = swarm::Swarm::new(&cx.registry, module, profile).map_err(invalid)?;
             swarm.rules.clone_from(&self.rules);
@@ -270,7 +266,7 @@ impl Swarm {
             plugins.prefer_next_failure();
             swarm::judge_script(&cx.registry, &script).map_err(invalid)?;
         }
-        stall::print_warnings(cx, &session);
+        session.conclusion().details.iter().for_each(|note| crate::output::print_error(note));
         let (totals, rows) = session.totals();
         for ((name, _, tally), events) in rows.iter().zip(events).filter(|_| !self.is_json) {
             writeln!(out, "# {name:<32} {}, {events} events", tally.describe())?;
@@ -314,10 +310,10 @@ impl Swarm {
         mut script: String,
         out: &mut dyn Write,
     ) -> Result<(), CallError> {
-        if !self.is_unshrunk
-            && let Some(note) = swarm::timing_note(&cx.registry, &script)
-        {
-            script.insert_str(script.find('\n').unwrap_or_default(), &format!("\n# {note}"));
+        if !self.is_unshrunk {
+            let notes = swarm::assumption_notes(&cx.registry, &script);
+            let comments: String = notes.iter().map(|note| format!("\n# {note}")).collect();
+            script.insert_str(script.find('\n').unwrap_or_default(), &comments);
         }
         let explained = explanation::of_script(cx, &script);
         if self.is_json {

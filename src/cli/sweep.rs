@@ -98,7 +98,7 @@ impl Sweep {
         let profiles = NetworkFault::ALL.into_iter().map(Faults::Network).chain([Faults::Recovery]);
         let profiles = profiles.filter(|profile| self.faults.is_none_or(|only| only == *profile));
         let modules = cx.select(self.protocol.as_deref(), self.transport)?;
-        crate::swarm::warn_about_workloads(cx, &modules);
+        crate::swarm::check_workloads(cx, &modules)?;
         let mut infos = modules.iter().filter_map(|module| cx.registry.info(module.key));
         if let Some(info) = infos.find(|info| info.properties.is_empty() && info.proof.shows.is_empty()) {
             return Err(CallError::Usage(format!("{} declares no properties, so a sweep checks nothing.", info.key)));
@@ -140,7 +140,7 @@ impl Sweep {
                 }
             }
         }
-        crate::stall::print_warnings(cx, &counts.session);
+        counts.session.conclusion().details.iter().for_each(|note| crate::output::print_error(note));
         let total = Total {
             version: JSON_VERSION,
             kind: "total".to_owned(),

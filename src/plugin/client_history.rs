@@ -38,8 +38,8 @@ impl ClientHistory {
             return;
         }
         let Some(operation) = Operation::read(code, request) else {
-            if code.description().linearizable.is_some() {
-                let verb = request.split(' ').next().unwrap_or_default();
+            let verb = request.split(' ').next().unwrap_or_default();
+            if code.description().linearizable.as_ref().is_some_and(|declared| !declared.ignores(verb)) {
                 self.ignored.insert((verb.into(), named_key(code.description(), request)));
             }
             return;

@@ -1,20 +1,22 @@
 //! The start state and the requests of searches and random runs, if a plug-in lists none. Requests are templates, in
 //! which `{n}` is a value that no other request of the run has.
 //!
-//! Requests whose values all differ never conflict, so each form also has a template *with repeats*: a few small
-//! numbers in place of `{n}`, and the words that other forms have in a blank of the same name. A plug-in may rely on
-//! unique values, so those templates join its workload only if it declares `values: 'repeated'`.
+//! Requests with one key and with values that all differ show best where replicas disagree. But they never conflict, and
+//! never mix up two keys. So each form also has a *varied* template, which is drawn less often. It has a second key, a few
+//! small numbers in place of `{n}`, and the words that other forms have in a blank of the same name. With
+//! `values: 'unique'`, only its key varies.
 
 use crate::description::{Description, Model, Request, Values};
-use crate::linearizability::needs_unique_value;
 use crate::system_model::nearest_size;
 
 /// The bounds of a start state that sets none, if the protocol takes requests: two updates and a read.
 pub const STEPS: &[(&str, u8)] = &[("timers", 3), ("crashes", 1), ("restarts", 1), ("requests", 3)];
 /// What the prelude puts in the blanks of a request that has no example.
 const PLACEHOLDER: &str = "x";
-/// The weight of an action with repeats. Any other has 1.
-const REPEATS_WEIGHT: u32 = 2;
+/// The key of a varied request, if the usual one is the placeholder.
+const SECOND_KEY: &str = "y";
+/// The weight of an action if there are varied ones, which have 1.
+const PLAIN_WEIGHT: u32 = 2;
 
 /// A fresh cluster of a declared size.
 pub fn script(description: &Description) -> String {
@@ -22,12 +24,13 @@ pub fn script(description: &Description) -> String {
     format!("nodes {}\nspacing 0ms\nrun 0ms", names.join(" "))
 }
 
-/// What a blank gets in a request without repeats.
+/// What a blank gets in a request that is not varied.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Filling<'a> {
     Node,
-    /// A key, which stays the same so that requests meet; or a word of the author's example that may be one of a fixed
-    /// few, as in `vote yes`.
+    /// A key, which stays the same so that requests meet.
+    Key(&'a str),
+    /// A word of the author's example that may be one of a fixed few, as in `vote yes`.
     Word(&'a str),
     /// A small number, which may be the value of an earlier request.
     Earlier,
@@ -48,7 +51,8 @@ fn fillings<'a>(description: &Description, form: &'a Request) -> Vec<(&'a str, F
         let is_free = given == PLACEHOLDER || given.parse::<u32>().is_ok() || name == "value";
         let filling = match name {
             "node" => Filling::Node,
-            _ if is_key || !is_free => Filling::Word(given),
+            _ if is_key => Filling::Key(given),
+            _ if !is_free => Filling::Word(given),
             _ if Some(index) == last => Filling::Fresh,
             _ => Filling::Earlier,
         };
@@ -87,7 +91,7 @@ impl Syntax {
     fn text(&self, filling: Filling<'_>) -> String {
         match filling {
             Filling::Node => self.node,
-            Filling::Word(word) => word,
+            Filling::Key(word) | Filling::Word(word) => word,
             Filling::Earlier => self.earlier,
             Filling::Fresh => "{n}",
         }
@@ -98,15 +102,17 @@ impl Syntax {
         filled(form, fillings(description, form).into_iter().map(|(_, filling)| self.text(filling)))
     }
 
-    /// `None` if no blank of the form can repeat more than it does anyway.
-    fn template_with_repeats(&self, description: &Description, form: &Request) -> Option<String> {
+    /// `None` if no blank of the form can vary more than it does anyway.
+    fn varied_template(&self, description: &Description, form: &Request) -> Option<String> {
         let text = |(name, filling)| {
-            let words = words_of(description, name);
             let own = match filling {
-                Filling::Fresh if needs_unique_value(description, form.verb()) => return self.text(filling),
+                Filling::Key(key) if self.has_alternatives => return format!("{{{key}|{0}|{0}}}", second_key(key)),
+                Filling::Key(key) => return second_key(key),
+                _ if description.workload.values == Values::Unique => return self.text(filling),
                 Filling::Fresh => self.repeated.to_owned(),
                 _ => self.text(filling),
             };
+            let words = words_of(description, name);
             if !self.has_alternatives {
                 return words.first().map_or(own, |word| (*word).to_owned());
             }
@@ -115,6 +121,15 @@ impl Syntax {
         };
         let template = filled(form, fillings(description, form).into_iter().map(text));
         (template != self.template(description, form)).then_some(template)
+    }
+}
+
+/// Another key of the same sort.
+fn second_key(key: &str) -> String {
+    match key.parse::<u32>() {
+        Ok(number) => (u64::from(number) + 1).to_string(),
+        Err(_) if key == PLACEHOLDER => SECOND_KEY.to_owned(),
+        Err(_) => format!("{key}2"),
     }
 }
 
@@ -152,25 +167,32 @@ pub fn requests(description: &Description) -> Vec<String> {
         }
         requests.push(request);
     }
-    if description.workload.values == Some(Values::Repeated) {
-        requests.extend(forms(description).filter_map(|form| OF_START.template_with_repeats(description, form)));
-    }
+    requests.extend(forms(description).filter_map(|form| OF_START.varied_template(description, form)));
     requests
 }
 
-/// The actions of a workload, each with its weight.
+/// The actions of a workload, each with its weight. The varied ones come last.
 pub fn actions(description: &Description) -> Vec<(u32, String)> {
-    Vec::from_iter(forms(description).map(|form| (1, OF_WORKLOAD.template(description, form) + " at {node}")))
+    let varied = Vec::from_iter(forms(description).filter_map(|form| OF_WORKLOAD.varied_template(description, form)));
+    let weight = if varied.is_empty() { 1 } else { PLAIN_WEIGHT };
+    let plain = forms(description).map(|form| (weight, OF_WORKLOAD.template(description, form) + " at {node}"));
+    let proof = Some(&description.proof.request.0).filter(|request| !request.is_empty());
+    let varied = varied.into_iter().map(|template| (1, template + " at {node}"));
+    plain.chain(proof.map(|request| (weight, request.clone()))).chain(varied).collect()
 }
 
-/// The further actions in which values repeat.
-pub fn actions_with_repeats(description: &Description) -> Vec<(u32, String)> {
-    let templates = forms(description).filter_map(|form| OF_WORKLOAD.template_with_repeats(description, form));
-    Vec::from_iter(templates.map(|template| (REPEATS_WEIGHT, template + " at {node}")))
+/// Whether a search may send a request in which the lab has repeated a value.
+fn has_repeats(description: &Description) -> bool {
+    let Description { workload, starts, .. } = description;
+    let has_own_starts = !starts.is_empty() && starts.iter().all(|start| !start.requests.is_empty());
+    workload.values == Values::Repeated && (workload.actions.is_empty() || !has_own_starts)
 }
 
 /// The requests of one run as they could be without repeats. A value that is there for the first time stays.
 pub fn without_repeats(description: &Description, requests: &[String]) -> Vec<String> {
+    if !has_repeats(description) {
+        return requests.to_vec();
+    }
     let numbers = requests.iter().flat_map(|request| request.split(|it: char| !it.is_ascii_digit()));
     let mut last_number = numbers.filter_map(|number| number.parse::<u32>().ok()).max().map_or(0, u64::from);
     let mut used = Vec::new();

@@ -79,7 +79,7 @@ parts! {
     Part { id: String, count: Option<u8>, requests: Vec<Text>, excluded_faults: Vec<Text> }
     Linearizable {
         id: Option<String>, model: Model, initial: Option<Text>, read: Option<String>, write: Option<String>,
-        cas: Option<String>,
+        cas: Option<String>, delete: Option<String>, append: Option<String>, ignore: Vec<String>,
     }
     Timing { drift_percent: u8, timers: Option<Vec<String>>, clock: bool }
     Rule { id: String, title: Text, source: Text, breaks_without: Text, default: Option<bool> }
@@ -103,7 +103,8 @@ parts! {
     Workload {
         nodes: Option<(u8, u8)>, params: Text, actions: Vec<(u16, Text)>, recovery: Vec<Text>,
         optional_rules: Vec<Text>, excluded_faults: Vec<Text>, excluded_properties: Vec<Text>, settle_ms: Option<u32>,
-        ends_with_proof: Option<bool>, one_shot: bool, variants: Vec<Variant>, lost_disks: u8, values: Option<Values>,
+        ends_with_proof: Option<bool>, one_shot: bool, variants: Vec<Variant>, lost_disks: u8, values: Values,
+        clients_retry: bool, may_block: Vec<String>, may_refuse: Vec<String>,
     }
     Variant { params: Text, network: Text, faults: Option<Vec<Text>> }
     Proof { request: Text, expect: Text, nodes_min: Option<u8>, down: Option<Down> }
@@ -132,10 +133,11 @@ pub enum Links {
 }
 
 /// Whether the values of generated requests may repeat.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Values {
     Unique,
+    #[default]
     Repeated,
 }
 
@@ -293,6 +295,11 @@ impl Description {
         self.requests.iter().enumerate().find_map(|(index, form)| Some((index, form.blanks(words)?)))
     }
 
+    /// Whether some request begins with this word.
+    pub fn has_verb(&self, verb: &str) -> bool {
+        self.requests.iter().any(|form| form.verb() == verb)
+    }
+
     /// Whether the timing assumption covers a timer.
     pub fn is_measured(&self, timer: &str) -> bool {
         self.timing.as_ref().is_some_and(|it| it.timers.as_ref().is_none_or(|ids| ids.iter().any(|id| id == timer)))
@@ -324,6 +331,11 @@ impl Description {
         let mut measured = self.timing.iter().flat_map(|timing| timing.timers.iter().flatten());
         if let Some(id) = measured.find(|id| self.timers.iter().all(|timer| timer.id != **id)) {
             return Err(Failure::invalid(format!("timing.timers names “{id}”, which is no timer")));
+        }
+        for (field, verbs) in [("mayBlock", &self.workload.may_block), ("mayRefuse", &self.workload.may_refuse)] {
+            if let Some(verb) = verbs.iter().find(|verb| !self.has_verb(verb)) {
+                return Err(Failure::invalid(format!("workload.{field}: there is no request “{verb}”")));
+            }
         }
         let (min, max) = self.workload.nodes.unwrap_or((1, 1));
         let problems = [

@@ -7,7 +7,7 @@ use consensus_lab_api::node::fingerprint_of;
 use consensus_lab_history::monitor::{Effect, Need, Sequential};
 use serde::{Deserialize, Serialize};
 
-use crate::description::{Description, Linearizable, Model, Property, Text};
+use crate::description::{Description, Linearizable, Model, Property, Request, Text};
 use crate::failure::Failure;
 use crate::protocol::request_json;
 use crate::values::Code;
@@ -23,6 +23,8 @@ enum Verb {
     Cas,
     /// Any other request to a custom model.
     Update,
+    Delete,
+    Append,
 }
 
 impl Linearizable {
@@ -40,40 +42,61 @@ impl Linearizable {
         }
     }
 
-    fn verb(&self, word: &str) -> Option<Verb> {
+    /// `None` for a request that the model does not know.
+    fn verb(&self, form: &Request) -> Option<Verb> {
+        let word = form.verb();
         let is = |own: &Option<String>, usual: &[&str]| own.as_ref().map_or(usual.contains(&word), |own| own == word);
+        // Unless an option names them, these verbs may mean something else, as in `remove {node}`.
+        let is_like = |own: &Option<String>, usual: &[&str], values: usize| {
+            let has_blanks = form.blank_names().count() == values + usize::from(self.model == Model::Kv);
+            is(own, usual) && (own.is_some() || (has_blanks && form.blank_names().all(|name| name != "node")))
+        };
         match self.model {
+            _ if self.ignores(word) => None,
             Model::Custom => Some(if is(&self.read, &[]) { Verb::Read } else { Verb::Update }),
             _ if is(&self.read, &["read", "get"]) => Some(Verb::Read),
             _ if is(&self.write, &["write", "put", "set"]) => Some(Verb::Write),
-            _ => is(&self.cas, &["cas"]).then_some(Verb::Cas),
+            _ if is(&self.cas, &["cas"]) => Some(Verb::Cas),
+            _ if is_like(&self.delete, &["delete", "del", "remove"], 0) => Some(Verb::Delete),
+            _ => is_like(&self.append, &["append"], 1).then_some(Verb::Append),
         }
+    }
+
+    /// Whether the author says that requests with this verb neither change nor show the object.
+    pub fn ignores(&self, verb: &str) -> bool {
+        self.ignore.iter().any(|ignored| ignored == verb)
     }
 }
 
-/// Whether a request writes to a register or a store. Its check can tell writes apart only by their values.
-pub fn needs_unique_value(description: &Description, verb: &str) -> bool {
-    description.linearizable.as_ref().is_some_and(|it| matches!(it.verb(verb), Some(Verb::Write | Verb::Cas)))
+/// The verbs that the declared model neither knows nor ignores.
+pub fn unjudged_verbs(description: &Description) -> Vec<&str> {
+    let Some(declared) = &description.linearizable else { return Vec::new() };
+    let is_unjudged = |form: &&Request| declared.verb(form).is_none() && !declared.ignores(form.verb());
+    description.requests.iter().filter(is_unjudged).map(Request::verb).collect()
 }
 
 /// Fails unless the requests fit the declared model, because the check would otherwise hold by seeing nothing.
 pub fn check_declaration(description: &Description) -> Result<(), Failure> {
     let Some(declared) = &description.linearizable else { return Ok(()) };
     let invalid = |message: String| Err(Failure::invalid(format!("linearizable: {message}")));
-    let mut named = [&declared.read, &declared.write, &declared.cas].into_iter().flatten();
-    if let Some(word) = named.find(|word| description.requests.iter().all(|form| form.verb() != *word)) {
+    let named = [&declared.read, &declared.write, &declared.cas, &declared.delete, &declared.append];
+    if let Some(word) = named.into_iter().flatten().chain(&declared.ignore).find(|word| !description.has_verb(word)) {
         return invalid(format!("there is no request “{word}”"));
     }
     if declared.model == Model::Custom {
         return Ok(());
     }
     let key = if declared.model == Model::Kv { " {key}" } else { "" };
-    for (verb, option, blanks) in
-        [(Verb::Read, "read", ""), (Verb::Write, "write", " {value}"), (Verb::Cas, "cas", " {old} {new}")]
-    {
+    for (verb, option, blanks) in [
+        (Verb::Read, "read", ""),
+        (Verb::Write, "write", " {value}"),
+        (Verb::Cas, "cas", " {old} {new}"),
+        (Verb::Delete, "delete", ""),
+        (Verb::Append, "append", " {value}"),
+    ] {
         let expected = format!("{option}{key}{blanks}");
-        let mut forms = description.requests.iter().filter(|form| declared.verb(form.verb()) == Some(verb)).peekable();
-        if forms.peek().is_none() && verb != Verb::Cas {
+        let mut forms = description.requests.iter().filter(|form| declared.verb(form) == Some(verb)).peekable();
+        if forms.peek().is_none() && matches!(verb, Verb::Read | Verb::Write) {
             return invalid(format!("expected a request like “{expected}”; the option “{option}” names another verb"));
         }
         if let Some(form) = forms.find(|form| form.blank_names().count() != expected.matches('{').count()) {
@@ -83,13 +106,13 @@ pub fn check_declaration(description: &Description) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The key that a request outside the model names, as `delete {key}` does: in a blank called like a key of the store.
+/// The key that a request outside the model names, as `increment {key}` does: in a blank called like a key of the store.
 pub fn named_key(description: &Description, request: &str) -> Option<Arc<str>> {
     let declared = description.linearizable.as_ref().filter(|it| it.model == Model::Kv)?;
-    let modelled = || description.requests.iter().filter(|form| declared.verb(form.verb()).is_some());
+    let modelled = || description.requests.iter().filter(|form| declared.verb(form).is_some());
     let is_key = |name: &str| modelled().any(|form| form.blank_names().next() == Some(name));
     let words: Vec<&str> = request.split(' ').collect();
-    let (_, blanks) = description.form_of(&words)?;
+    let (_, blanks) = description.form_of(&words).filter(|_| !declared.ignores(words[0]))?;
     blanks.iter().find(|(name, _)| is_key(name)).map(|(_, word)| Arc::from(*word))
 }
 
@@ -144,21 +167,16 @@ impl Operation {
     pub fn read(code: &Code, request: &str) -> Option<Self> {
         let declared = code.description().linearizable.as_ref()?;
         let words: Vec<&str> = request.split(' ').collect();
-        let (_, blanks) = code.description().form_of(&words)?;
+        let (form, blanks) = code.description().form_of(&words)?;
         let mut values = blanks.iter().map(|(_, word)| Arc::from(*word));
         let key = if declared.model == Model::Kv { values.next()? } else { Arc::default() };
         Some(Self {
             code: code.clone(),
             request: request.into(),
-            verb: declared.verb(words[0])?,
+            verb: declared.verb(&code.description().requests[form])?,
             key,
             values: values.collect(),
         })
-    }
-
-    /// The value that it writes to a register.
-    pub fn written(&self) -> Option<Arc<str>> {
-        self.values.last().cloned()
     }
 
     /// A model that fails explains no answer, and its failure is reported like that of a step.
@@ -182,7 +200,12 @@ impl Operation {
             _ if declared.model == Model::Custom => self.ask_model(state.as_deref()),
             (Verb::Read, _) => Some((state.clone(), held())),
             (Verb::Cas, [old, _]) if !held().accepts(old) => None,
-            _ => Some((self.written(), Expected::Any)),
+            (Verb::Append, [value]) => {
+                let old = state.clone().or_else(initial).filter(|old| !UNWRITTEN.contains(&&**old));
+                Some((Some([old.as_deref().unwrap_or_default(), value].concat().into()), Expected::Any))
+            }
+            // A deletion has no value, and leaves the state as it was at first.
+            _ => Some((self.values.last().cloned(), Expected::Any)),
         }
     }
 }
@@ -203,6 +226,8 @@ impl Sequential for Operation {
             (Verb::Read, _, Some(value)) if is_register => (Need::Label(label_of(value)), Effect::Nothing),
             (Verb::Read, ..) => (Need::Unknown, Effect::Nothing),
             (Verb::Write, [value], _) => (Need::Nothing, Effect::Sets(label_of(value))),
+            (Verb::Delete, ..) => (Need::Nothing, Effect::Sets(self.label(&None))),
+            (Verb::Append, ..) => (Need::Nothing, Effect::Unknown),
             (Verb::Cas, [old, new], _) => (Need::Label(label_of(old)), Effect::Sets(label_of(new))),
             _ => (Need::Unknown, Effect::Unknown),
         }

@@ -140,6 +140,8 @@ export type Model = {
   id?: string;
   /** The verb of the request that changes nothing; for a register or store by default `read` or `get`. */
   read?: string;
+  /** The verbs of the requests that neither change nor show the object. A search refuses any other that the model lacks. */
+  ignore?: string[];
 } & (
   | {
       /** With `kv`, the first blank of each request is its key. */
@@ -150,6 +152,10 @@ export type Model = {
       write?: string;
       /** The verb of a request with the old and the new value, which is `done` only if it has replaced the old one. */
       cas?: string;
+      /** The verb of a request after which the value reads as before the first write; by default `delete`, `del` or `remove`. */
+      delete?: string;
+      /** The verb of a request that adds its value to the end of the old one, without a separator. */
+      append?: string;
     }
   | {
       initial: object;
@@ -291,14 +297,20 @@ export interface Protocol<State = any, Watched = any, History = any> {
     /** The first request decides the outcome, so every run has its faults during that request. */
     oneShot?: boolean;
     /**
-     * Whether two generated requests may have the same value. If you leave it out, a failure that needs a repeated value
-     * is only a warning. It does not apply to your own templates, where `{n}` is always unique.
+     * With `unique`, no two generated requests have the same value. It does not apply to your own templates, where `{n}`
+     * is always unique.
      */
     values?: 'repeated' | 'unique';
+    /** A request may stay unanswered after a loss, a race or a change of leader, as long as sending it again helps. */
+    clientsRetry?: boolean;
+    /** The verbs of the requests that may wait for ever, whatever other requests come. */
+    mayBlock?: string[];
+    /** The verbs of the requests that all nodes may keep refusing. They still have to be answered. */
+    mayRefuse?: string[];
     /** Other configurations to try. `faults` are the only kinds that one tolerates. */
     variants?: { params?: string; network?: string; faults?: string[] }[];
   };
-  /** What shows that the cluster works. A search fails if this request stalls after the faults have healed. */
+  /** What shows that the cluster works. Long random runs end with it, and the progress test checks its effect. */
   proof?: {
     /** A template, such as `write k{n}=1 at {node}`. */
     request?: string;

@@ -108,6 +108,18 @@
     if (warnings.length < LOGS_MAX && !warnings.includes(warning)) warnings.push(warning);
   }
 
+  /** Whether a mistake leaves the present call to run on. */
+  let isForgiving = false;
+
+  /**
+   * Reports code that cannot do what it says. A step still has its effects, and the host blames it. In a column it is only
+   * a warning. Anything else fails, since no run depends on it.
+   */
+  function mistake(text, line) {
+    if (!isForgiving) throw new TypeError(text);
+    warn(text, line);
+  }
+
   function printed(value) {
     try {
       if (value instanceof Map || value instanceof Set) return stringify([...value]);
@@ -122,10 +134,14 @@
     else logs[LOGS_MAX] = `… and more: a step shows ${LOGS_MAX} lines`;
   }
   function assert(condition, ...values) {
-    if (!condition) log(values.length > 0 ? 'Assertion failed:' : 'Assertion failed', ...values);
+    if (condition) return;
+    const text = values.map(printed).join(' ').slice(0, 1000);
+    mistake(text ? `console.assert failed: ${text}` : 'console.assert failed', lineOf(new Error()));
   }
   globalThis.console = { log, debug: log, info: log, warn: log, error: log, trace: log, dir: log, table: log, assert };
 
+  /** What libraries read of any object, to tell its kind. */
+  const PROBED_NAMES = ['toJSON', 'length', 'then'];
   /** The prototypes of `ctx.rules` and `ctx.params`, which only a name that is not declared reaches. */
   const UNDECLARED = ['rules', 'params'].map(
     (table) =>
@@ -133,15 +149,22 @@
         {},
         {
           get(inherited, id) {
-            if (typeof id === 'string' && !(id in inherited) && id !== 'toJSON') {
+            if (typeof id === 'string' && !(id in inherited) && !PROBED_NAMES.includes(id)) {
               const known = keys(plugin[table] ?? {}).join(', ') || 'none';
-              warn(`${table}.${id} is undefined (declared: ${known})`, lineOf(new Error()));
+              mistake(`${table}.${id} is undefined (declared: ${known})`, lineOf(new Error()));
             }
             return inherited[id];
           },
         },
       ),
   );
+
+  /** Freezes the fields of a `ctx`, and makes it a mistake to read a rule or parameter that is not declared. */
+  function seal(fields) {
+    Object.setPrototypeOf(fields.rules, UNDECLARED[0]);
+    Object.setPrototypeOf(fields.params, UNDECLARED[1]);
+    deepFreeze(fields);
+  }
 
   const contains = (whole, part) =>
     whole === part ||
@@ -155,7 +178,7 @@
     const [own, wanted] = [keys(result), keys(state)];
     const isAlike = own.every((key) => wanted.includes(key)) || wanted.every((key) => own.includes(key));
     if (isAlike && own.some((key) => result[key] !== state[key]) && !contains(state, result)) {
-      warn(`the handler of ${name} returns a new state, which is ignored. Change the state in place`);
+      mistake(`the handler of ${name} returns a new state, which is ignored. Change the state in place`);
     }
   }
 
@@ -259,7 +282,7 @@
       const cause = this.#effects
         ? 'declare timing: { clock: true }'
         : 'a column has no clock. Keep the time in the state, or show the deadline itself';
-      warn(`ctx.now is undefined: ${cause}`, lineOf(new Error()));
+      mistake(`ctx.now is undefined: ${cause}`, lineOf(new Error()));
       return undefined;
     }
     set now(value) {
@@ -382,7 +405,8 @@
     const watched =
       plugin.watch && !isUnchanged ? `"watched":${stringify(plugin.watch(shown) ?? null, replacer)},` : '';
     if (logs.length + warnings.length > 0) {
-      effects.push(...logs.splice(0).map((log) => stringify({ log })), ...warnings.map((warn) => stringify({ warn })));
+      effects.push(...logs.splice(0).map((log) => stringify({ log })));
+      effects.push(...warnings.splice(0).map((warn) => stringify({ warn })));
     }
     return `{"state":${json},${watched}"effects":[${effects.length > 1 ? effects.join() : (effects[0] ?? '')}]}`;
   }
@@ -749,9 +773,7 @@
     if (!ctx) {
       if (contexts.size >= CONTEXTS_MAX) contexts.clear();
       ctx = parse(json);
-      Object.setPrototypeOf(ctx.rules, UNDECLARED[0]);
-      Object.setPrototypeOf(ctx.params, UNDECLARED[1]);
-      deepFreeze(ctx);
+      seal(ctx);
       contexts.set(json, ctx);
     }
     const request = parse(text.slice(0, start) + text.slice(end + 1));
@@ -802,25 +824,35 @@
     return { message: message.toWellFormed(), line, callers };
   }
 
+  const JUDGING_OPS = ['judge', 'sometimes', 'observe', 'apply', 'deadline'];
+
   function respond(text, value) {
     if (logs.length + warnings.length > 0) [logs, warnings] = [[], []];
     missingName = undefined;
     try {
       const request = text[text.length - 2] === '\n' ? undefined : read(text);
+      isForgiving = !JUDGING_OPS.includes(request?.op);
       const json = request ? answer(request, value) : stepByLines(text.split('\n'));
       if (logs.length + warnings.length === 0 || ['load', 'describe'].includes(request?.op)) return json;
       if (logs.length > 0) warn('console.log shows nothing outside init and the handlers');
       return [json, ...warnings].join('\n');
     } catch (error) {
       return stringify({ error: errorOf(error, text) });
+    } finally {
+      isForgiving = false;
     }
   }
 
   // Only the guests of inspector/, walks/ and rehearsal.rs have an extension.
   const shared = { respond, stringify, Context, cell, compound, deepFreeze, handlerOf, judge, linesOf, titled, view };
   const serve =
-    globalThis.extendPrelude?.({ ...shared, sampleSettings, columns: () => columns, properties: () => properties }) ??
-    respond;
+    globalThis.extendPrelude?.({
+      ...shared,
+      seal,
+      sampleSettings,
+      columns: () => columns,
+      properties: () => properties,
+    }) ?? respond;
 
   return (text, value) => {
     needsStates = false;

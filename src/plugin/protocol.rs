@@ -84,15 +84,16 @@ fn stop(plugin: &Plugin, state: &mut State, failure: Failure, during: &str, out:
 }
 
 /// Takes a step, given its `op` and the fields after `ctx`. If it fails, neither the state nor the effects change.
+/// Otherwise it returns the mistake that a script has made in it, if any.
 fn step(
     plugin: &Plugin,
     ctx: &Context<Plugged>,
     state: &mut State,
     (op, rest): (&str, &str),
     out: &mut Effects<Plugged>,
-) -> Result<(), Failure> {
+) -> Result<Option<String>, Failure> {
     if let Some(host) = &plugin.wasi {
-        return host.step(plugin, ctx, state, (op, rest), out);
+        return host.step(plugin, ctx, state, (op, rest), out).map(|()| None);
     }
     let now = ctx.clock.map(|(now_ms, _)| format!(r#""now":{},"#, ctx.local_clock.read_ms(now_ms))).unwrap_or_default();
     let request = [r#"{"op":""#, op, r#"","#, &node_context(plugin, ctx), ",", &now, rest, "}"].concat();
@@ -119,7 +120,35 @@ fn step(
         state.watched = Arc::clone(&stepped.watched.as_ref().unwrap_or(&stepped.state).0);
     }
     state.inputs = inputs;
-    Ok(())
+    Ok(stepped.effects.iter().find_map(|effect| match effect {
+        wire::Effect::Warn(text) if plugin.is_script => Some(plugin.placed(&text.0)),
+        _ => None,
+    }))
+}
+
+/// Records what has gone wrong in a step. `during` says what the node was doing.
+fn conclude(
+    plugin: &Plugin,
+    state: &mut State,
+    outcome: Result<Option<String>, Failure>,
+    during: &dyn Fn() -> String,
+    out: &mut Effects<Plugged>,
+) {
+    match outcome {
+        Ok(None) => {}
+        Ok(Some(mistake)) => {
+            let during = format!("{} {}", state.name, during());
+            let failure = Failure { during, ..Failure::new(FailureKind::Exception, &mistake) };
+            state.mistake.0.get_or_insert_with(|| failure.to_string().into());
+            // A real node has no invariant to violate, and stopping it would help nobody.
+            if plugin.serves_program() {
+                plugin.warn(mistake);
+            } else {
+                plugin.fail(failure, "");
+            }
+        }
+        Err(failure) => stop(plugin, state, failure, &during(), out),
+    }
 }
 
 /// Checks the effects of a step.
@@ -288,9 +317,8 @@ pub fn handle(ctx: &Context<Plugged>, state: &mut State, event: Event<Plugged>, 
     if plugin.state_kind() == StateKind::Value {
         fields.extend([r#","state":"#, separator(plugin), &state.json, separator(plugin)]);
     }
-    if let Err(failure) = step(plugin, ctx, state, (op, &fields), out) {
-        stop(plugin, state, failure, &activity(&ctx.roster, &event), out);
-    }
+    let outcome = step(plugin, ctx, state, (op, &fields), out);
+    conclude(plugin, state, outcome, &|| activity(&ctx.roster, &event), out);
 }
 
 /// An event for `observe`.
@@ -421,7 +449,10 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
         (Some(property), None) => property,
         (Some(_), Some(why)) => return Finding::Unchecked { why },
         (None, Some(why)) => return Finding::Broken { why, cells: Vec::new() },
-        (None, None) => return Finding::Holds,
+        (None, None) => {
+            let mistake = cluster.running.iter().find_map(|(_, state)| state.mistake.0.as_ref());
+            return mistake.map_or(Finding::Holds, |it| Finding::Broken { why: failure_note(it), cells: Vec::new() });
+        }
     };
     if property.claimed
         && let Some(host) = &plugin.wasi
@@ -495,9 +526,7 @@ impl Protocol for Plugged {
         } else {
             step(plugin, ctx, &mut state, ("start", &format!(r#""disk":{disk}"#)), out)
         };
-        if let Err(failure) = started {
-            stop(plugin, &mut state, failure, "starts", out);
-        }
+        conclude(plugin, &mut state, started, &|| "starts".to_owned(), out);
         state
     }
 

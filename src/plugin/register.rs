@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
 use consensus_lab_api::info::{PropertyKind, ProtocolInfo, SometimesInfo};
 use consensus_lab_api::inspector::Inspector;
-use consensus_lab_api::loaded::{ClientOperation, Deferred, Loaded, WorkloadVariant};
+use consensus_lab_api::loaded::{ClientOperation, Deferred, Exception, Loaded, WorkloadVariant};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::{ParamError, ParamSet, Roster, RuleInfo};
 use consensus_lab_api::registry::{Registration, Registry};
@@ -22,7 +22,7 @@ use crate::defaults;
 use crate::description::{self, Description, Members, PLUGIN_RUNS, StateKind, Text, Values};
 use crate::failure::Failure;
 use crate::limits::{COLUMNS_MAX, LIST_LEN_MAX};
-use crate::linearizability::Operation;
+use crate::linearizability::{Operation, unjudged_verbs};
 use crate::plugin::Plugin;
 use crate::protocol::{PROPERTY_SLOTS, Plugged};
 use crate::values::{Code, Params, Rules};
@@ -53,8 +53,6 @@ pub struct Tables {
     pub choices: Vec<&'static [&'static str]>,
     /// In the order of [`Transport::ALL`], without parameters and code.
     infos: [ProtocolInfo; 2],
-    /// See [`Loaded::actions_with_repeats`].
-    actions_with_repeats: &'static [(u32, &'static str)],
 }
 
 pub fn tables(description: &'static Description) -> &'static Tables {
@@ -64,17 +62,8 @@ pub fn tables(description: &'static Description) -> &'static Tables {
     kept.entry(std::ptr::from_ref(description).addr()).or_insert_with(|| {
         let choices = description.params.iter().map(|it| keep(it.choices.iter().map(String::as_str))).collect();
         let infos = bases.map(|base| info(description, base));
-        let is_open = description.workload.values.is_none() && description.workload.actions.is_empty();
-        let mut actions = if is_open { kept_actions(defaults::actions_with_repeats(description)) } else { Vec::new() };
-        if !actions.is_empty() {
-            actions.splice(..0, infos[0].workload.actions.iter().copied());
-        }
-        Box::leak(Box::new(Tables { choices, infos, actions_with_repeats: keep(actions) }))
+        Box::leak(Box::new(Tables { choices, infos }))
     })
-}
-
-fn kept_actions(actions: Vec<(u32, String)>) -> Vec<(u32, &'static str)> {
-    actions.into_iter().map(|(weight, line)| (weight, &*line.leak())).collect()
 }
 
 /// The description of a plug-in, followed by what `base` has beyond the placeholders.
@@ -134,7 +123,7 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
         let kind = if one.within_ms.is_some() { PropertyKind::Liveness } else { PropertyKind::Safety };
         property(one.id.as_str(), one.title.or(&one.id), one.help.0.as_str(), kind)
     });
-    let help = "No step of the plug-in throws an exception or exceeds a limit.";
+    let help = "No step of the plug-in throws an exception, exceeds a limit or fails an assertion.";
     let runs = property(PLUGIN_RUNS, "The plug-in runs", help, PropertyKind::Safety);
     info.properties.splice(..PROPERTY_SLOTS, properties.chain([runs]));
 
@@ -172,11 +161,7 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     let workload = &it.workload;
     let mut actions: Vec<_> = workload.actions.iter().map(|(weight, line)| (u32::from(*weight), &*line.0)).collect();
     if actions.is_empty() {
-        actions = kept_actions(defaults::actions(it));
-        actions.extend((!info.proof.ask.is_empty()).then_some((1, info.proof.ask)));
-        if workload.values == Some(Values::Repeated) {
-            actions.extend(kept_actions(defaults::actions_with_repeats(it)));
-        }
+        actions.extend(defaults::actions(it).into_iter().map(|(weight, line)| (weight, &*line.leak())));
     }
     info.workload = Workload {
         nodes: workload.nodes,
@@ -329,8 +314,19 @@ impl Loaded for Registered {
         self.code.description().workload.one_shot
     }
 
-    fn actions_with_repeats(&self) -> &'static [(u32, &'static str)] {
-        tables(self.code.description()).actions_with_repeats
+    fn exceptions(&self) -> Vec<Exception> {
+        let workload = &self.code.description().workload;
+        let mut all = Vec::new();
+        all.extend((workload.values == Values::Unique).then_some(Exception::UniqueValues));
+        all.extend(workload.clients_retry.then_some(Exception::ClientsRetry));
+        all.extend(workload.one_shot.then_some(Exception::OneShot));
+        all.extend(workload.may_block.iter().cloned().map(Exception::MayBlock));
+        all.extend(workload.may_refuse.iter().cloned().map(Exception::MayRefuse));
+        all
+    }
+
+    fn unjudged_verbs(&self) -> Vec<&'static str> {
+        unjudged_verbs(self.code.description())
     }
 
     fn without_repeats(&self, requests: &[String]) -> Vec<String> {

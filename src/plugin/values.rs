@@ -189,6 +189,8 @@ data! {
         pub keyed_timers: Extra<SortedSet<Timer>>,
         /// Set once a step has failed. The node takes no more steps then.
         pub failure: Option<Arc<str>>,
+        /// The first step that has run to its end, but with a mistake such as reading an undeclared parameter.
+        pub mistake: Extra<Arc<str>>,
         #[serde(skip)]
         pub marked: Ignored<MarkedState>,
     }

@@ -18,16 +18,15 @@ fn console_output_appears_with_its_step() {
 }
 
 #[test]
-fn silent_errors_get_a_warning() {
-    for (body, warning) in [
+fn a_step_that_cannot_do_what_it_says_fails() {
+    for (body, mistake) in [
         ("return { ...s, n: 1 }", "the handler of Ping returns a new state"),
         ("if (ctx.rules.nope) s.n++", "line 5: rules.nope is undefined (declared: yes)"),
         ("s.n = ctx.params.nope ?? 1", "line 5: params.nope is undefined"),
+        ("s.n = ctx.now ?? 1", "line 5: ctx.now is undefined"),
+        ("console.assert(s.n > 0, 'at', s.n)", "line 5: console.assert failed: at 0"),
     ] {
-        let output = run("warn", "", body);
-        assert_passes(&output);
-        assert!(errors(&output).contains(&format!("toy.js: warning: {warning}")), "{}", errors(&output));
-        assert!(out(&output).contains(warning), "{}", out(&output));
+        assert_fails_with(&run("warn", "", body), mistake);
     }
     for body in ["return Object.assign(s, { n: 1 })", "return (s.inner = { n: 1 })", "s.n = ctx.rules"] {
         assert_eq!(errors(&run("warn", "", body)), "", "{body}");

@@ -22,7 +22,6 @@ mod progress;
 mod random_histories;
 mod reach;
 mod recovery;
-mod repeats;
 mod saved_runs;
 mod source_lines;
 mod stalls;
@@ -35,6 +34,7 @@ mod undecided;
 mod verdicts;
 mod walks;
 mod wildcards;
+mod workload_defaults;
 mod workloads;
 mod wrong_answers;
 

@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::Value;
 
 use super::test_command::{assert_ends, project};
-use super::{call_in, errors, out};
+use super::{call_in, out};
 
 const BRIEFLY: &str = "test mine.js --threads 1 --time-limit 1ms";
 const UNTIL_FOUND: &str = "test mine.js --threads 1 --time-limit 600s";
@@ -39,9 +39,7 @@ fn all_searches_agree() {
             (format!("sweep {own} --seeds {seeds}"), fails),
         ] {
             let output = call_in(&root, &command);
-            assert_ends(&output, status.into(), row["says"].as_str().or(row["warns"].as_str()).as_slice());
-            let has_warned = (out(&output) + &errors(&output)).contains("WARNING");
-            assert!(fails || has_warned == row["warns"].is_string(), "{command}");
+            assert_ends(&output, status.into(), row["says"].as_str().as_slice());
         }
         assert_eq!(root.join("mine.failures").exists(), fails);
         // Time stands still in `check`, so it gets the rows that an invariant decides.
@@ -80,21 +78,25 @@ fn a_stall_without_faults_does_not_wait_for_the_checker() {
 }
 
 #[test]
-fn a_race_fails_only_if_asking_again_does_not_help() {
+fn a_race_is_excused_only_if_clients_retry_and_that_helps() {
     let code = "export default { name: 'race', init: () => ({}), proof: { request: 'enter at {node}' },
         requests: { enter(ctx, s, _, request) { s.request = request; /* retry */ ctx.broadcast('Mine'); ctx.setTimer('go', 60); } },
         on: { Mine(_, s) { if (s.request) s.hasRival = true; } },
         timers: { go(ctx, s) { if (!s.hasRival) ctx.reply(s.request); s.request = null; } } };";
-    assert_ends(&call_in(&project("race", code, None), BRIEFLY), 1, &["after simultaneous requests"]);
+    let declared = |code: &str| code.replace("proof:", "workload: { clientsRetry: true }, proof:");
+    for code in [code, &declared(code)] {
+        assert_ends(&call_in(&project("race", code, None), BRIEFLY), 1, &["after simultaneous requests", "mayBlock"]);
+    }
     let retrying = code.replace("/* retry */", "s.hasRival = false;");
-    assert_ends(&call_in(&project("race", &retrying, None), BRIEFLY), 0, &["WARNING"]);
+    assert_ends(&call_in(&project("race", &retrying, None), BRIEFLY), 1, &["clientsRetry: true"]);
+    assert_ends(&call_in(&project("race", &declared(&retrying), None), BRIEFLY), 0, &["because clients retry"]);
 }
 
 #[test]
 fn a_retry_timer_that_is_never_set_is_shown() {
     let code = include_str!("../data/planted/stalls/abd.js").replacen("ctx.setTimer('retry', 400);", "", 1);
     let swarm = "swarm --plugin mine.js --protocol abd --transport direct --threads 1 --seed 4";
-    assert_ends(&call_in(&project("unset", &code, None), swarm), 0, &["whose messages were lost", "Lines: handler"]);
+    assert_ends(&call_in(&project("unset", &code, None), swarm), 1, &["whose messages were lost", "Lines: handler"]);
 }
 
 #[test]

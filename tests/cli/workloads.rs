@@ -7,12 +7,13 @@ use super::recovery::{assert_status, copy_of, words};
 const SHIPPED: [&str; 7] = ["raft", "watercraft", "itchain", "pocket", "paxos", "2pc", "vr"];
 
 #[test]
-fn a_line_that_no_run_can_play_is_reported() {
+fn a_line_that_no_run_can_play_is_refused() {
     for (line, cause) in [("vetoo at {node}", "“vetoo”"), ("veto at {zed|{node}}", "“zed”")] {
         let code = copy_of("2pc", &[("'veto at {node}'", &format!("'{line}'"))]);
         for command in ["find --events 50 --moves 0 --states 10", "sweep --seeds 1", "swarm --seeds 1"] {
             let command = format!("{command} --protocol copy --transport direct");
             let output = with_plugin("unplayable-line", &code, &words(&command), "");
+            assert_eq!(output.status.code(), Some(2));
             let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("it prints text");
             assert_eq!(text.matches(&format!("cannot play “{line}”")).count(), 1, "{text}");
             assert!(text.contains(cause), "{text}");

@@ -107,10 +107,10 @@ test('the search finds a liveness failure, which holds after its fix', async () 
 const planted = (file) => readFileSync(new URL(`../data/planted/progress/${file}`, import.meta.url), 'utf8');
 
 test('the search has the verdicts of the command line', async () => {
-  for (const { name, edits, verdict, warns } of JSON.parse(planted('verdicts.json'))) {
+  for (const { name, edits, verdict } of JSON.parse(planted('verdicts.json'))) {
     const js = edits.reduce((code, [old, edited]) => code.replace(old, edited), planted(`${name}.js`));
     const { conclusion } = await searched(name, js, verdict === 'violated' ? 600_000 : 1);
-    assert.deepEqual([conclusion.verdict, Boolean(conclusion.warning)], [verdict, Boolean(warns)], conclusion.summary);
+    assert.equal(conclusion.verdict, verdict, conclusion.summary);
   }
 });
 
@@ -122,7 +122,7 @@ test('a search is green only if it has ended, has tested something, and is about
   assert.equal(resultOfSearch(clean, 'Out of memory.').kind, 'open');
   const idle = resultOfSearch(await searched('queue', planted('queue.js').replace('invariants:', '//'), 1));
   assert.match(`${idle.kind} ${idle.text}`, /^open There is no property/);
-  assert.match(resultOfSearch(await searched('shelf', planted('shelf.js'), 1)).warning.summary, /never answers/);
+  assert.match(resultOfSearch(await searched('shelf', planted('shelf.js'), 1)).script, /never answers/);
   const kindFor = (text, isFailing) => qualified({ js: 'a', result }, text, isFailing).kind;
   assert.deepEqual([kindFor('a', false), kindFor('b', false), kindFor('a', true)], ['holds', 'open', 'open']);
 });

@@ -2424,10 +2424,6 @@ export type SearchReport = {
    */
   outcome: SearchVerdict;
   /**
-   * A stall that is no violation.
-   */
-  warning?: StallWarning;
-  /**
    * The other fields as text, each as `Label: sentence`.
    */
   details: Array<string>;
@@ -2576,24 +2572,6 @@ export type Tally = {
 export type SearchVerdict = 'held' | 'violated' | 'undecided';
 
 /**
- * A run that looks wrong and breaks no promise: a stall, or a failure that needs a repeated value.
- */
-export type StallWarning = {
-  /**
-   * What has happened.
-   */
-  summary: string;
-  /**
-   * What to declare.
-   */
-  advice: string;
-  /**
-   * The run, with an expectation that fails.
-   */
-  script: string;
-};
-
-/**
  * How far a run with random faults has come.
  */
 export type FaultPhase = 'faults' | 'healed' | 'ended' | 'quiet' | 'impaired';
@@ -2642,14 +2620,14 @@ export type SearchConclusion = {
    */
   details: Array<string>;
   /**
-   * The id of the violated property, or `proof` if a request is not served.
+   * The id of the violated property, or for a request that is not served `proof` if it is the proof's, and else
+   * `progress`.
    */
   property: string | null;
   /**
    * The failing run as a regression test, which holds once the code is fixed. Absent if the caller played that run.
    */
   script: string | null;
-  warning: StallWarning | null;
 };
 
 /**

@@ -1,5 +1,6 @@
 // Whether `test` shows each mutant of tests/data/planted/stalls, all of which only stop progress, as a run with lines of
 // code, and whether it blames any of the correct protocols there. `test` has only a time limit, so use an idle machine.
+// CONSENSUS_LAB_SEED=N gives other runs.
 
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,8 +12,7 @@ import { ROOT, Stop, run, say } from '../shell.mjs';
 /** @typedef {{explanation: {steps: {lines: number[]}[]} | null} | null} Finding */
 
 const STALLS = path.join(ROOT, 'tests', 'data', 'planted', 'stalls');
-/** A warning does not end a search, so a mutant gets a longer one only if a shorter one has missed it. */
-const LIMITS = ['1ms', '3s', '15s'];
+const LIMIT = '15s';
 const CORRECT_LIMIT = '20s';
 const SHOWN_SHARE_MIN = 0.85;
 const CPU_SECONDS_MAX = 5;
@@ -24,13 +24,14 @@ const hasLines = (/** @type {Finding} */ it) => it?.explanation?.steps.some(({ l
  * @param {Command} program
  * @param {string} code
  * @param {string} limit
- * @returns {Promise<{outcome: string, failure: Finding, warning: Finding, cpuSeconds: number}>}
+ * @returns {Promise<{outcome: string, failure: Finding, cpuSeconds: number}>}
  */
 async function tested(program, code, limit) {
   const folder = mkdtempSync(path.join(tmpdir(), 'stalls-'));
   const file = path.join(folder, 'mine.js');
   writeFileSync(file, code);
   const command = [...program, file, '--threads=1', '--json', `--time-limit=${limit}`];
+  command.push(`--seed=${process.env['CONSENSUS_LAB_SEED'] ?? 1}`);
   // Node.js does not report the CPU time of a child.
   const { output } = await run('sh', ['-c', '"$@" 2>/dev/null; times', 'sh', ...command], { mode: 'quiet' });
   rmSync(folder, { recursive: true });
@@ -38,18 +39,15 @@ async function tested(program, code, limit) {
   const report = JSON.parse(json);
   if (report.error) throw new Stop(`The plug-in does more than stall: ${report.error.message}`);
   const parts = [...times.matchAll(/(\d+)m([\d.]+)s/g)].map(([, min, s]) => 60 * Number(min) + Number(s));
-  return { ...report, warning: report.warnings.at(-1), cpuSeconds: parts.reduce((sum, part) => sum + part) };
+  return { ...report, cpuSeconds: parts.reduce((sum, part) => sum + part) };
 }
 
 /** The CPU time of the search that shows a mutant, or Infinity. @param {Command} program @param {Mutant} mutant */
 async function secondsToShow(program, { name, edit: [old, edited] }) {
   const code = read(`${name}.js`);
   if (!code.includes(old)) throw new Stop(`${name}.js no longer has “${old}”.`);
-  for (const limit of LIMITS) {
-    const { failure, warning, cpuSeconds } = await tested(program, code.replace(old, edited), limit);
-    if (hasLines(failure) || hasLines(warning)) return cpuSeconds;
-  }
-  return Infinity;
+  const { failure, cpuSeconds } = await tested(program, code.replace(old, edited), LIMIT);
+  return hasLines(failure) ? cpuSeconds : Infinity;
 }
 
 /** @param {Command} program @returns {Promise<import('./index.mjs').Row[]>} */
@@ -69,11 +67,10 @@ export async function stallRows(program) {
   const correct = [];
   for (const file of readdirSync(STALLS).filter((name) => name.endsWith('.js'))) {
     const report = await tested(program, read(file), CORRECT_LIMIT);
-    say(`${file}: ${report.outcome}${report.warning ? ', with a warning' : ''} (${report.cpuSeconds.toFixed(1)} s)`);
+    say(`${file}: ${report.outcome} (${report.cpuSeconds.toFixed(1)} s)`);
     correct.push(report);
   }
   const blamed = correct.filter(({ outcome }) => outcome !== 'held').length;
-  const warned = correct.filter(({ warning }) => warning).length;
   return [
     {
       what: 'stalls shown as a run with lines',
@@ -93,6 +90,5 @@ export async function stallRows(program) {
       budget: '0',
       holds: blamed === 0,
     },
-    { what: 'correct protocols with a warning', measured: `${warned} of ${correct.length}` },
   ];
 }

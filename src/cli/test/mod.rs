@@ -14,7 +14,6 @@ use consensus_lab_host::{lanes, page, to_json};
 
 use crate::output::print_error;
 use crate::plugins::TrustOption;
-use crate::stall::Warning;
 use crate::system::{portable, shown};
 use crate::{CallError, Context, Plugins, SEED, Status, args};
 use report::{Failure, Report};
@@ -48,7 +47,7 @@ pub struct Test {
 impl Test {
     pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         let mut report = Report::new(shown(&self.file));
-        let error = match self.check(cx, plugins, &mut report, out) {
+        let error = match self.check(cx, plugins, &mut report) {
             Ok(()) => None,
             Err(CallError::Usage(message)) => Some(message),
             Err(error) => return Err(error),
@@ -73,13 +72,7 @@ impl Test {
         Ok(report.status())
     }
 
-    fn check(
-        &self,
-        cx: &Context,
-        plugins: &dyn Plugins,
-        report: &mut Report,
-        out: &mut dyn Write,
-    ) -> Result<(), CallError> {
+    fn check(&self, cx: &Context, plugins: &dyn Plugins, report: &mut Report) -> Result<(), CallError> {
         if self.file.extension().is_some_and(|it| it.eq_ignore_ascii_case("txt")) {
             let message = format!("Expected a protocol, such as mine.js. “run” plays a scenario like {}.", report.file);
             return Err(CallError::Usage(message));
@@ -103,15 +96,7 @@ impl Test {
             lanes::assign(&true);
         }
 
-        let mut written = Ok(());
-        let conclusion = search::run(self, cx, module.protocol, &mut |stall| {
-            let warning = Warning::new(cx, stall);
-            if !self.is_json {
-                written = writeln!(out, "{}", warning.text(&report.file)).and_then(|()| out.flush());
-            }
-            report.warnings.push(warning);
-        });
-        written?;
+        let conclusion = search::run(self, cx, module.protocol);
         let conclusion = conclusion.map_err(|error| CallError::Usage(format!("{}: {error}", report.file)))?;
         match conclusion.property.zip(conclusion.script) {
             Some((property, script)) => {

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use consensus_lab_engine::lab::Explanation;
-use consensus_lab_engine::lab::swarm::timing_note;
+use consensus_lab_engine::lab::swarm::assumption_notes;
 use consensus_lab_engine::scenario::Diagnostic;
 use consensus_lab_engine::session::Verdict;
 use consensus_lab_host::page;
@@ -11,7 +11,6 @@ use serde::Serialize;
 
 use crate::output::{fitted, one_line};
 use crate::report::JSON_VERSION;
-use crate::stall::Warning;
 use crate::{Context, Status, explanation};
 
 /// The replay of a saved failure.
@@ -48,11 +47,9 @@ pub struct Report {
     /// Empty if an error is all there is to say.
     message: String,
     pub saved: Vec<Saved>,
-    /// What the search has covered, or what the failure assumes of timers.
+    /// What the search has covered, or what the failure assumes of timers and values.
     pub details: Vec<String>,
     pub failure: Option<Failure>,
-    /// As text, each is printed when it is found.
-    pub warnings: Vec<Warning>,
     pub error: Option<Error>,
     /// Whether the file was bundled with `--trust`, which `serve` then needs too.
     #[serde(skip)]
@@ -70,7 +67,7 @@ impl Report {
     }
 
     pub fn set_failure(&mut self, cx: &Context, failure: Failure) {
-        self.details.extend(timing_note(&cx.registry, &failure.script));
+        self.details.extend(assumption_notes(&cx.registry, &failure.script));
         self.failure = Some(failure);
     }
 

@@ -4,8 +4,10 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
+use consensus_lab_api::loaded::Exception;
 use consensus_lab_api::view::count_of;
 use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::scenario::provenance::is_found;
 use consensus_lab_engine::scenario::saved_failure::{self, Replay};
 use consensus_lab_engine::scenario::syntax::parse_script;
 use consensus_lab_engine::scenario::{Diagnostic, TEXT_BYTES_MAX, restore_failure};
@@ -31,7 +33,13 @@ pub fn replay_all(cx: &Context, protocol: &str, folder: &Path, report: &mut Repo
     let mut unplayable = 0;
     for path in &paths {
         let file = shown(path);
-        let played = read_script(path).and_then(|script| {
+        let script = read_script(path);
+        if let Some(exception) = script.as_ref().ok().and_then(|script| declared_exception(cx, protocol, script)) {
+            let message = format!("The run no longer applies, because the protocol declares {exception}.");
+            report.saved.push(Saved { file, outcome: Verdict::Held, message, skipped: Vec::new() });
+            continue;
+        }
+        let played = script.and_then(|script| {
             check_protocol(&script, protocol)?;
             Ok((replay(cx, &script)?, script))
         });
@@ -70,6 +78,15 @@ pub fn replay_all(cx: &Context, protocol: &str, folder: &Path, report: &mut Repo
         return Err(CallError::Usage(format!("{runs} cannot be played. Edit each to match the code, or delete it.")));
     }
     Ok(())
+}
+
+/// The declaration that a failure has named as its exception, if the author has added it since.
+fn declared_exception(cx: &Context, protocol: &str, script: &str) -> Option<Exception> {
+    // A comment may be wrapped anywhere.
+    let comments = script.lines().filter_map(|line| line.strip_prefix('#')).flat_map(str::split_whitespace);
+    let comments = Vec::from_iter(comments).join(" ");
+    let declared = cx.registry.info(protocol)?.loaded.as_ref()?.exceptions();
+    declared.into_iter().find(|exception| is_found(script) && comments.contains(&format!("add: {exception}")))
 }
 
 /// After a copy of a shipped protocol is renamed, its scripts would play the original, and pass.

@@ -5,7 +5,7 @@ use std::time::Instant;
 use consensus_lab_check::{Reduction, Tuning};
 use consensus_lab_engine::lab::checker::Query;
 use consensus_lab_engine::scenario::Diagnostic;
-use consensus_lab_engine::session::{self, Conclusion, Session, StallWarning};
+use consensus_lab_engine::session::{self, Conclusion, Session};
 use consensus_lab_host::lanes;
 use consensus_lab_host::progress::{Progress, ms_since};
 
@@ -13,31 +13,18 @@ use super::Test;
 use crate::Context;
 use crate::find::with_lanes;
 
-/// Searches until the first failure. A run that is only a warning goes to `warn` as soon as it is found.
-pub fn run(
-    test: &Test,
-    cx: &Context,
-    protocol: &str,
-    warn: &mut dyn FnMut(&StallWarning),
-) -> Result<Conclusion, Diagnostic> {
+/// Searches until the first failure.
+pub fn run(test: &Test, cx: &Context, protocol: &str) -> Result<Conclusion, Diagnostic> {
     let query = Query { protocol: protocol.to_owned(), ..Query::default() };
     let mut session = Session::test(&cx.registry, &query, test.seed, test.time_limit_ms)?;
     let start_lane = || Session::find(&cx.registry, &query, test.seed, Some(u64::MAX));
     let tuning = Tuning::new(test.threads.map_or_else(lanes::available, Into::into), Reduction::Full);
     let began = Instant::now();
     let mut progress = Progress::begin();
-    let mut shown = Vec::new();
     let mut advance = |session: &mut Session<session::Test>| {
         let is_over = session.advance(&|| ms_since(began));
         if is_over == Ok(false) {
             progress.show(|| session.preset.effort());
-        }
-        for warning in session.preset.search.warnings() {
-            if !shown.contains(warning) {
-                progress.end();
-                warn(warning);
-                shown.push(warning.clone());
-            }
         }
         is_over
     };

@@ -7,7 +7,7 @@ use super::config::{Counterexample, ScheduleLine};
 use super::explorer::Found;
 use super::start_point::StartPoint;
 use crate::scenario::provenance::mark;
-use crate::timed::control::{Control, Failure, PROOF};
+use crate::timed::control::{Control, Failure, PROOF, is_stall};
 use crate::timed::reach::{Gap, Reach, SIZE_RUNS_MIN};
 use crate::timed::sizes::UNDECLARED_NODES_MAX;
 use crate::timed::{Coverage, Line, Schedule, runner::Violation, shrink::remove_lines};
@@ -57,7 +57,7 @@ impl Controls {
         let Failure { property, violation: why, schedule } = failure;
         let point = first.at_end_of(&format!("{}run 0ms", schedule.header), None)?;
         let violation = Violation { property, end_ms: schedule.end_ms };
-        if property != PROOF {
+        if !is_stall(property) {
             let lines = remove_lines(&schedule.lines, SHRINK_TRIES_MAX, &mut |lines| point.violates(lines, violation));
             return Some(Found::new(&point, point.generated(), lines, violation));
         }

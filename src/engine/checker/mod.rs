@@ -15,7 +15,7 @@ mod knowledge;
 mod lanes;
 mod needed_settings;
 mod query;
-mod repeats;
+pub(crate) mod repeats_note;
 mod report;
 mod requests;
 mod scheduler;

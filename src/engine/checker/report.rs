@@ -9,7 +9,7 @@ use crate::check::Scope;
 use crate::node::write_duration_ms;
 use crate::scenario::Fix;
 use crate::system_model::{FaultKind, FaultSet};
-use crate::timed::{Tally, Verdict, progress::StallWarning};
+use crate::timed::{Tally, Verdict};
 
 /// The singular and plural name of each budget, in the order of `Budget::ALL`.
 const BUDGET_NAMES: [(&str, &str); 6] = [
@@ -31,10 +31,6 @@ pub struct Report {
     pub summary: String,
     /// `held` within the bounds, `violated` or `undecided`.
     pub outcome: Verdict,
-    /// A stall that is no violation.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(feature = "typescript", ts(optional))]
-    pub warning: Option<StallWarning>,
     /// The other fields as text, each as `Label: sentence`.
     pub details: Vec<String>,
     /// The state from which steps are counted.

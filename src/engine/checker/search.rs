@@ -12,7 +12,7 @@ use super::explorer::{Found, timed_properties};
 use super::lanes::{Claim, LaneReport};
 use super::needed_settings::{NeededSettings, with_title};
 use super::query::{Query, Relevance, Start};
-use super::repeats::Repeats;
+use super::repeats_note::repeats_note;
 use super::report::{Caveats, Report, describe_limits};
 use super::scheduler::Scheduler;
 use super::stalls::Stalls;
@@ -30,10 +30,10 @@ use crate::info::ProtocolInfo;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
-use crate::timed::progress::{ProgressTest, StallWarning};
+use crate::timed::progress::ProgressTest;
 use crate::timed::reach::{Gap, Reach};
 use crate::timed::runner::Violation;
-use crate::timed::workload_warnings::workload_warnings;
+use crate::timed::workload_check::check_workload;
 use crate::timed::{Reason, coverage::goal_of};
 
 /// The default limits for each start state.
@@ -62,7 +62,6 @@ pub struct Search {
     stalls: Option<Stalls>,
     /// `None` unless the walks check progress.
     suspects: Option<Suspects>,
-    repeats: Option<Repeats>,
     /// Whether the progress test begins at once, instead of with the control runs.
     is_progress_first: bool,
     lanes: SortedMap<usize, LaneReport>,
@@ -96,6 +95,7 @@ impl Search {
 
     fn start(registry: &Registry, query: &Query, must_replay_with_fix: bool) -> Result<Self, Diagnostic> {
         let (first, later) = query.starts(registry)?;
+        check_workload(first.scenario.info()?)?;
         let cost = step_cost(&first.scenario);
         let mut effort = Effort {
             states: query.states.unwrap_or(if cost > 1 { PLUGIN_STATES_MAX / cost } else { DEFAULT_EFFORT.states }),
@@ -147,7 +147,6 @@ impl Search {
         let has_stalls = controls.is_some() && query.properties.is_empty() && query.requests.is_empty();
         let stalls = has_stalls.then(|| ProgressTest::new(registry, first.scenario.module)).flatten().map(Stalls::new);
         let suspects = (has_stalls && setup.info.loaded.is_some()).then(Suspects::default);
-        let repeats = has_stalls.then(|| Repeats::new(&setup)).flatten();
         let StartSearch { point, start, .. } = systematic.first();
         let adopted = point.violated_invariant().filter(|_| may_begin_violated).map(|property| {
             Found::new(point, start.clone(), Vec::new(), Violation { property, end_ms: Some(point.scenario.end_ms()) })
@@ -162,7 +161,6 @@ impl Search {
             controls,
             stalls,
             suspects,
-            repeats,
             is_progress_first: false,
             lanes: SortedMap::default(),
             adopted,
@@ -188,7 +186,6 @@ impl Search {
         for strategy in &mut self.random {
             strategy.set_seed(seed);
         }
-        self.repeats.iter_mut().for_each(|repeats| repeats.set_seed(seed));
     }
 
     /// Lifts the default limits of a plug-in's random strategies, for a caller that has a time limit.
@@ -197,7 +194,6 @@ impl Search {
             for strategy in &mut self.random {
                 strategy.lift_limit(&self.query);
             }
-            self.repeats.iter_mut().for_each(|repeats| repeats.lift_limits(&self.query));
         }
     }
 
@@ -246,8 +242,6 @@ impl Search {
             self.advance_stalls();
         } else if has_waited && self.needs_controls() {
             self.advance_controls();
-        } else if self.is_leading() && self.repeats.as_ref().is_some_and(|it| it.is_due(self.spent_us)) {
-            self.advance_repeats();
         } else if let Some(index) = self.scheduler.next(|index| self.has_work(index)) {
             self.advance_strategy(index);
         }
@@ -269,22 +263,9 @@ impl Search {
         self.is_progress_first = true;
     }
 
-    /// The first of [`warnings`](Self::warnings).
-    pub fn warning(&self) -> Option<&StallWarning> {
-        self.warnings().next()
-    }
-
-    /// A failure that needs a repeated value, and the first stall that is no violation.
-    pub fn warnings(&self) -> impl Iterator<Item = &StallWarning> {
-        self.repeats_warning().into_iter().chain(self.stall_warning())
-    }
-
-    pub(crate) fn repeats_warning(&self) -> Option<&StallWarning> {
-        self.repeats.as_ref()?.warning.as_ref()
-    }
-
-    pub(crate) fn stall_warning(&self) -> Option<&StallWarning> {
-        self.stalls.as_ref()?.test.warning()
+    /// Why the progress test is no evidence for a pass, if it is not.
+    pub(crate) fn progress_doubt(&self) -> Option<String> {
+        self.stalls.as_ref()?.test.doubt()
     }
 
     pub(crate) fn describe_progress(&self) -> Option<String> {
@@ -302,11 +283,6 @@ impl Search {
 
     fn open_stalls(&self) -> Option<&Stalls> {
         self.stalls.as_ref().filter(|_| self.is_leading())
-    }
-
-    fn advance_repeats(&mut self) {
-        let test = self.stalls.as_mut().map(|stalls| &mut stalls.test);
-        self.adopted = self.repeats.as_mut().and_then(|repeats| repeats.advance(&self.systematic.first().point, test));
     }
 
     /// What the walks should look for now.
@@ -512,8 +488,7 @@ impl Search {
     pub fn report(&self) -> Report {
         let (known, settings) = self.known_with_settings();
         let search = self.systematic.first();
-        let mut report =
-            Report { start: search.start.clone(), warning: self.warning().cloned(), settings, ..Report::default() };
+        let mut report = Report { start: search.start.clone(), settings, ..Report::default() };
         let is_found = known.found.is_some();
         let is_timed = !search.has_schedule() && search.has_run();
         // A counterexample depends only on the strategy that found it.
@@ -563,9 +538,6 @@ impl Search {
         report.details.extend(gaps.iter().map(|gap| format!("Not tested: {}.", gap.clause())));
         report.details.extend(self.describe_progress().filter(|_| !is_found));
         report.details.extend(self.sizes_left_out().filter(|_| !is_found));
-        if !is_found && report.sampling.is_some() {
-            report.details.extend(workload_warnings(self.info()));
-        }
         report.details.extend(match &known.found {
             Some(found) => found.property.and_then(|_| {
                 let steps = Vec::from_iter(found.lines.iter().map(|line| &*line.words));
@@ -573,6 +545,7 @@ impl Search {
             }),
             None => self.limits_reached(),
         });
+        report.details.extend(known.found.and_then(|it| repeats_note(search.point.scenario.registry(), &it.script)));
         report
     }
 

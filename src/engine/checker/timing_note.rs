@@ -4,6 +4,7 @@
 //! gets a weaker search, which can hide its bug. So that is suggested only if replays show that the failure needs a timer
 //! to overtake one that is older and no longer, as when a lease is granted again before its holder has given it up.
 
+use super::repeats_note::repeats_note;
 use crate::erased::Erased;
 use crate::info::{PropertyKind, ProtocolInfo};
 use crate::model::Presentation;
@@ -38,8 +39,12 @@ pub fn of_steps(registry: &Registry, info: &ProtocolInfo, script: &str, steps: &
     Some(format!("Timing: the counterexample uses {}.{advice}", needs.join(" and ")))
 }
 
-/// A sentence on what a shrunk script needs of timers and clocks, if anything.
-pub fn timing_note(registry: &Registry, script: &str) -> Option<String> {
+/// What a shrunk script needs of timers, clocks and values, in a sentence each.
+pub fn assumption_notes(registry: &Registry, script: &str) -> Vec<String> {
+    timing_note(registry, script).into_iter().chain(repeats_note(registry, script)).collect()
+}
+
+fn timing_note(registry: &Registry, script: &str) -> Option<String> {
     let lines = Schedule::read(script).lines;
     let steps = Vec::from_iter(lines.iter().map(|line| &*line.words));
     of_steps(registry, read_with(registry, script, None).ok()?.info().ok()?, script, &steps)

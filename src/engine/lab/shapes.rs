@@ -136,7 +136,6 @@ fn written() -> String {
         Sampling,
         crate::timed::Tally,
         crate::session::Verdict,
-        crate::session::StallWarning,
         crate::session::FaultPhase,
         crate::session::ObservedProperty,
         crate::session::ObservedRun,

@@ -3,7 +3,7 @@
 use super::totals::{Runs, Totals, Variants};
 use crate::module::{Module, Transport};
 use crate::registry::Registry;
-use crate::timed::progress::{ProgressTest, StallWarning};
+use crate::timed::progress::ProgressTest;
 use crate::timed::reach::{Gap, Sample};
 use crate::timed::{Outcome, Tally, script::Judged};
 
@@ -45,11 +45,6 @@ impl Batch {
             Some(failure) => judged.failed_with(failure),
             None => judged,
         }
-    }
-
-    /// Each with the name of its protocol.
-    pub fn warnings(&self) -> impl Iterator<Item = (&'static str, &StallWarning)> {
-        self.progress.iter().filter_map(|(key, test)| Some((*key, test.warning()?)))
     }
 
     /// The runs with this name and profile. A row without any counts as untested.

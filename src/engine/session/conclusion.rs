@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use crate::checker::{Counterexample, Report};
 use crate::scenario::saved_failure::as_test;
-use crate::timed::{Verdict, progress::StallWarning};
+use crate::timed::Verdict;
 
 /// The verdict of a search, with what it rests on.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -17,11 +17,11 @@ pub struct Conclusion {
     pub summary: String,
     /// What was searched and what was not, or what the failure depends on.
     pub details: Vec<String>,
-    /// The id of the violated property, or `proof` if a request is not served.
+    /// The id of the violated property, or for a request that is not served `proof` if it is the proof's, and else
+    /// `progress`.
     pub property: Option<String>,
     /// The failing run as a regression test, which holds once the code is fixed. Absent if the caller played that run.
     pub script: Option<String>,
-    pub warning: Option<StallWarning>,
 }
 
 /// What a preset has gathered.
@@ -33,7 +33,6 @@ pub struct Findings {
     /// The summary if there is neither a failure nor a doubt.
     pub(super) passed: String,
     pub(super) details: Vec<String>,
-    pub(super) warning: Option<StallWarning>,
 }
 
 #[derive(Clone, Default)]
@@ -58,8 +57,8 @@ impl Failure {
 impl Findings {
     /// Those of the checker.
     pub(super) fn of_report(report: Report, found: Option<&Counterexample>) -> Self {
-        let Report { outcome, summary, details, warning, .. } = report;
-        let mut findings = Self { details, warning, ..Self::default() };
+        let Report { outcome, summary, details, .. } = report;
+        let mut findings = Self { details, ..Self::default() };
         match outcome {
             Verdict::Held => findings.passed = summary,
             Verdict::Undecided => findings.doubts.push(summary),

@@ -13,7 +13,7 @@ use crate::module::Transport;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::timed::progress::{ProgressTest, unchecked};
-use crate::timed::{Coverage, Outcome, Reason, control::PROOF, reach::Sample};
+use crate::timed::{Coverage, Outcome, Reason, control::is_stall, reach::Sample};
 
 /// A run so far.
 #[derive(Deserialize)]
@@ -157,7 +157,7 @@ impl Preset for Faults {
             return Ok(true);
         };
         self.failure = test.play(number).map(|it| {
-            let summary = if it.property == PROOF { it.violation.message } else { it.violation.to_string() };
+            let summary = if is_stall(it.property) { it.violation.message } else { it.violation.to_string() };
             Failure::of_run(summary, it.property, it.schedule.to_string())
         });
         Ok(false)
@@ -166,7 +166,6 @@ impl Preset for Faults {
     fn findings(&self, batch: &Batch) -> Findings {
         let tally = batch.sum().tally;
         let mut findings = Findings { failure: self.failure.clone(), ..Findings::default() };
-        findings.warning = self.progress.as_ref().and_then(ProgressTest::warning).cloned();
         if self.failure.is_some() {
             return findings;
         }

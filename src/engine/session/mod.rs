@@ -22,7 +22,7 @@ mod test;
 mod totals;
 
 use crate::scenario::Diagnostic;
-pub use crate::timed::{Verdict, progress::StallWarning};
+pub use crate::timed::Verdict;
 pub use batch::Batch;
 pub use check::Check;
 pub use conclusion::{Conclusion, Findings};
@@ -67,9 +67,8 @@ impl<P: Preset> Session<P> {
 
     /// What it has shown if it ends now. A failure outweighs any doubt, and a doubt outweighs any number of passes.
     pub fn conclusion(&self) -> Conclusion {
-        let Findings { failure, doubts, passed, details, warning } = self.preset.findings(&self.batch);
-        let warning = warning.or_else(|| self.batch.warnings().next().map(|(_, warning)| warning.clone()));
-        let rest = Conclusion { details, warning, ..Conclusion::default() };
+        let Findings { failure, doubts, passed, details } = self.preset.findings(&self.batch);
+        let rest = Conclusion { details, ..Conclusion::default() };
         match failure {
             Some(failure) => Conclusion {
                 verdict: Verdict::Violated,

@@ -36,7 +36,6 @@ impl Preset for Sampled {
             doubts: untested,
             passed: tally.to_string(),
             details: Vec::from_iter(batch.note.clone()),
-            warning: None,
         }
     }
 }

@@ -9,10 +9,11 @@ use crate::info::ProtocolInfo;
 use crate::module::Module;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
-use crate::swarm::{Profile, Swarm, timing_note, workload_warnings};
+use crate::swarm::{Profile, Swarm, assumption_notes};
 use crate::system_model::{FaultKind, FaultSet};
+use crate::timed::control::{PROOF, is_stall};
 use crate::timed::progress::{has_proof, unchecked};
-use crate::timed::{Reason, Tally, control::PROOF};
+use crate::timed::{Reason, Tally};
 use crate::view::count_of;
 
 const TIME_LIMIT_MS: u64 = 60_000;
@@ -86,7 +87,7 @@ impl Preset for Test {
         let limit_ms = self.time_limit_ms.unwrap_or(TIME_LIMIT_MS);
         if let Some(found) = &known.found {
             // The checker could shorten a violation, but it finds no stalls.
-            let is_calm_stall = is_calm_run && found.property == Some(PROOF);
+            let is_calm_stall = is_calm_run && found.property.is_some_and(is_stall);
             return Ok(is_calm_stall || self.is_search_over || now_ms >= limit_ms);
         }
         if search.has_calm_runs() {
@@ -110,14 +111,13 @@ impl Preset for Test {
 
     fn findings(&self, batch: &Batch) -> Findings {
         let known = self.search.known();
-        let findings = match &self.long_runs.failure {
+        match &self.long_runs.failure {
             Some(failure) => failure.clone(),
             None if known.found.is_some() || known.ending == Ending::Fault => {
                 Findings::of_report(self.search.report(), known.found.as_ref())
             }
             None => self.without_failure(batch),
-        };
-        Findings { warning: self.search.warning().cloned(), ..findings }
+        }
     }
 }
 
@@ -152,15 +152,7 @@ impl Test {
         if promised.is_empty() {
             return Findings { doubts: vec![NO_PROPERTY.to_owned()], ..Findings::default() };
         }
-        let caveat = match (self.search.repeats_warning(), self.search.stall_warning()) {
-            (None, None) => "",
-            (None, Some(_)) => " But progress stopped in one: see the warning.",
-            (Some(_), None) => " But a run with a repeated value failed: see the warning.",
-            (Some(_), Some(_)) => {
-                " But progress stopped in one, and a run with a repeated value failed: see the warnings."
-            }
-        };
-        let passed = format!("{} held in every run that was judged.{caveat}", promised.join(", "));
+        let passed = format!("{} held in every run that was judged.", promised.join(", "));
         Findings { passed, doubts: self.doubts(batch), details: self.coverage(batch), ..Findings::default() }
     }
 
@@ -181,13 +173,18 @@ impl Test {
         let gaps = gaps_of(&runs);
         let mut doubts = match runs.tally.untested(name) {
             // A few long runs may all be undecided by chance.
-            Some(_) if runs.tally.runs() < VARIANT_RUNS_MIN && self.sampled().held() > 0 => {
+            Some(_)
+                if runs.tally.runs() < VARIANT_RUNS_MIN
+                    && !runs.tally.has(Reason::GaveUp)
+                    && self.sampled().held() > 0 =>
+            {
                 gaps.iter().map(|gap| format!("{name} was not tested: {}.", gap.clause())).collect()
             }
             Some(sentence) => return [vec![sentence], runs.tally.remedies()].concat(),
             None => batch.totals_with(true, &gaps_of).0.untested,
         };
         doubts.extend((!gaps.is_empty()).then(|| Reason::Unreached.remedy().to_owned()));
+        doubts.extend(self.search.progress_doubt());
         doubts
     }
 
@@ -224,7 +221,6 @@ impl Test {
         if !info.workload.excluded_properties.is_empty() {
             details.push(format!("Excluded by the workload: {}.", info.workload.excluded_properties.join(", ")));
         }
-        details.extend(workload_warnings(info));
         details
     }
 }
@@ -247,7 +243,7 @@ impl LongRuns {
         self.played += 1;
         batch.count(info.key, "", self.swarm.variant_number(seed), &judged.outcome, &judged.sample);
         self.failure = judged.violated().zip(judged.outcome.violation()).map(|(property, violation)| {
-            let details = Vec::from_iter(timing_note(registry, &judged.script));
+            let details = assumption_notes(registry, &judged.script);
             let failure = Some(Failure::of_run(violation.to_string(), property, judged.script.clone()));
             Findings { failure, details, ..Findings::default() }
         });

@@ -27,10 +27,10 @@ use crate::timed::workload::{actions_of, draw_nodes, node_names, receivers, redi
 use crate::timed::{FaultPolicy, Header, Line, Schedule, settle::READY_MS};
 use crate::view::Workload;
 
-pub use crate::checker::timing_note::timing_note;
+pub use crate::checker::timing_note::assumption_notes;
 pub use crate::timed::script::Violation;
 use crate::timed::template::{chance, expand, pick};
-pub use crate::timed::workload_warnings::workload_warnings;
+pub use crate::timed::workload_check::check_workload;
 pub use crate::timed::{
     Outcome, Reason, Tally,
     coverage::Evidence,

@@ -19,6 +19,8 @@ use crate::world::Action;
 
 /// What a search reports as the violated property if the request fails.
 pub const PROOF: &str = "proof";
+/// The same for any other request that is not served.
+pub const PROGRESS: &str = "progress";
 /// Even without faults a vote may split, so the run is played with up to this many seeds.
 const SEEDS: u64 = 3;
 /// A small cluster is asked more than once at each node.
@@ -28,9 +30,14 @@ const EVENTS_PER_NODE_MAX: u64 = 2_000;
 const ANSWER_MS_MAX: u64 = 1_000;
 const PAUSE_MS: u64 = 100;
 
+/// Whether a failure with this property is a request that is not served.
+pub fn is_stall(property: &str) -> bool {
+    [PROOF, PROGRESS].contains(&property)
+}
+
 /// A control run that has failed.
 pub struct Failure {
-    /// An invariant, or [`PROOF`].
+    /// An invariant, [`PROOF`] or [`PROGRESS`].
     pub property: &'static str,
     pub violation: Violation,
     pub schedule: Schedule,

@@ -19,7 +19,7 @@ pub mod shrink;
 pub mod sizes;
 pub mod template;
 pub mod workload;
-pub mod workload_warnings;
+pub mod workload_check;
 
 pub use coverage::Coverage;
 pub use header::Header;

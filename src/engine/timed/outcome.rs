@@ -196,6 +196,11 @@ impl Tally {
         self.passed.saturating_add(unreached.map_or(0, |it| it.1))
     }
 
+    /// Whether some run is undecided for this reason.
+    pub fn has(&self, reason: Reason) -> bool {
+        self.reasons.iter().any(|it| it.0 == reason)
+    }
+
     /// Each reason of an undecided run, with what to do about it.
     pub fn remedies(&self) -> Vec<String> {
         self.reasons.iter().map(|(it, _)| format!("Undecided: {}. {}", it.clause(), it.remedy())).collect()

@@ -32,6 +32,11 @@ impl RequestLine {
         !self.receiver.is_empty()
     }
 
+    /// Another request to the same receiver.
+    pub fn with_words(self, words: String) -> Self {
+        Self { words, ..self }
+    }
+
     /// The same request to another node.
     pub fn to(&self, node: &str) -> Self {
         let receiver = if self.has_receiver() { node } else { "" };

@@ -143,7 +143,7 @@ impl<'a> Runner<'a> {
     }
 
     /// Plays up to a line's time and then the line, unless it is impossible or the policy forbids it. Only what was
-    /// played is in `lines` and `faults`, and `workload_warnings` reports a line that can never be played.
+    /// played is in `lines` and `faults`, and `check_workload` refuses a line that can never be played.
     pub fn take(&mut self, at_ms: u64, words: impl Into<String>) {
         self.run_until(at_ms.saturating_sub(1));
         let line = Line::new(at_ms, words);

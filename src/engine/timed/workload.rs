@@ -7,6 +7,9 @@ use crate::network::SimRng;
 use crate::system_model::{FaultKind, Part};
 use crate::view::Workload;
 
+/// The share of the drawn requests whose `{key}` is not the usual one.
+const SECOND_KEY_PERCENT: u32 = 25;
+
 /// Those of a cluster's nodes whose part is accepted; all of them if the protocol has no parts.
 pub fn playing<'a, N>(info: &ProtocolInfo, names: &'a [N], accepts: impl Fn(&Part) -> bool) -> Vec<&'a N> {
     let is_accepted = |position| info.system_model().part_at(position, names.len()).is_none_or(&accepts);
@@ -69,7 +72,10 @@ pub fn draw_request(
     number: impl std::fmt::Display,
     rng: &mut SimRng,
 ) -> Option<RequestLine> {
-    let values = [request_values(number), draw_nodes(rng, names)].concat();
+    let mut values = [request_values(number), draw_nodes(rng, names)].concat();
+    if chance(rng, SECOND_KEY_PERCENT) {
+        values.insert(0, ("key", "y".into()));
+    }
     let is_request = |step: &String| info.requests.iter().any(|form| step.split(' ').next() == Some(form.verb));
     let lines: Vec<String> = actions_of(&info.workload, info).iter().map(|it| expand(it, &values, rng)).collect();
     let steps = lines.iter().filter_map(|line| line.split("; ").map(str::to_owned).find(is_request));

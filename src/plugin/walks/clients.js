@@ -29,6 +29,8 @@ const NEVER = 1e9;
 const CALLS_MAX = 30;
 /** The search for an order gives up after this many states. */
 const ORDER_STATES_MAX = 2000;
+/** What an append replaces, as `UNWRITTEN` in linearizability.rs. */
+const NO_VALUE = ['', 'null', 'undefined', 'nil', 'none', 'nothing'];
 const MISFIT = Symbol('misfit');
 
 export class Clients {
@@ -105,8 +107,9 @@ export class Clients {
       operation.verb === 'cas' ? operation.values[0] : answer,
     );
     // A write that may have been lost, and that nothing has seen, explains nothing.
+    const hasAppends = all.some((call) => call.request.operation.verb === 'append');
     const calls = all.filter(({ request: { operation }, ended }) => {
-      return ended !== NEVER || operation.verb !== 'write' || seen.includes(operation.values[0]);
+      return ended !== NEVER || hasAppends || operation.verb !== 'write' || seen.includes(operation.values[0]);
     });
     const tried = new Set();
     /** @param {number} placed @param {string | undefined} state @returns {boolean} */
@@ -143,6 +146,11 @@ export class Clients {
       return operation.verb === 'read' ? state : JSON.stringify(object);
     }
     if (operation.verb === 'write') return operation.values[0];
+    if (operation.verb === 'delete') return undefined;
+    if (operation.verb === 'append') {
+      const old = state ?? model.unwritten[0];
+      return (NO_VALUE.includes(old) ? '' : old) + operation.values[0];
+    }
     const wanted = operation.verb === 'read' ? answer : operation.values[0];
     if (state === undefined ? !model.unwritten.includes(wanted ?? '') : state !== wanted) return MISFIT;
     return operation.verb === 'read' ? state : operation.values[1];

@@ -247,13 +247,10 @@ export class ProgressChecks {
     const { world, progress } = this;
     const ask = progress.asks[index] ?? null;
     const habit = this.habits[index];
-    // Where only a leader serves, one that loses its role rightly leaves its clients to ask again.
-    const mayBeDeposed = !habit.isServedEverywhere && world.steps.some(({ kind }) => kind === 'fire');
     if (keepsDown && !this.isTolerated()) return undefined;
     const judge = (/** @type {FairRun} */ run) => {
       if (lacks.includes('liveness') && progress.liveness.length > 0 && !run.isLive()) return 'liveness';
-      const mustAnswer =
-        lacks.includes('answer') && habit.isServed && habit.isServedAlone && !mayBeDeposed && !keepsDown;
+      const mustAnswer = lacks.includes('answer') && habit.isServed && habit.isServedAlone && !keepsDown;
       const hangs = mustAnswer && ask && !run.isAnswered(ask);
       run.lastMove = world.moves + this.movesMax;
       if (lacks.includes('service') && (progress.hasProof || !keepsDown)) {

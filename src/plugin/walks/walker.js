@@ -31,6 +31,7 @@ import { WalkEnd, World } from './world.js';
  * @property {() => [string, any][]} columns
  * @property {(id: string, column: any, state: any, disk: object, ctx: any) => import('./effects.js').Cell} cell
  * @property {(value: unknown) => void} deepFreeze
+ * @property {(fields: object) => void} seal
  * @property {Function} Context
  */
 /** @typedef {import('./world.js').Node} Node */
@@ -154,7 +155,7 @@ class Walker {
    */
   constructor(plugin, prelude, { clusters, isCopying, checkMovesMax }) {
     for (const cluster of clusters) {
-      prelude.deepFreeze(cluster.ctx);
+      prelude.seal(cluster.ctx);
       const world = new World(plugin, prelude, cluster);
       world.isCopying = isCopying;
       this.corpora.push([new Corpus(world, false), new Corpus(world, true)]);
@@ -300,7 +301,7 @@ class Walker {
 function extendPrelude(prelude) {
   // `view` leaves out a context that a node has kept.
   Object.setPrototypeOf(WalkContext.prototype, prelude.Context.prototype);
-  for (const name of Object.keys(console)) Reflect.set(console, name, () => {});
+  for (const name of Object.keys(console)) if (name !== 'assert') Reflect.set(console, name, () => {});
   /** @type {unknown} */
   let plugin;
   /** @type {any} */

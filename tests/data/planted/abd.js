@@ -96,6 +96,8 @@ export default {
     fresh: { requests: ['write x', 'write y', 'read'], steps: { requests: 3, timers: 3, crashes: 1, restarts: 1 } },
   },
   workload: {
+    // It has no timer, so a node whose message is lost stays busy.
+    endsWithProof: false,
     actions: [
       [1, 'write v{n} at {node}'],
       [1, 'read at {node}'],

@@ -140,4 +140,6 @@ export default {
     validity: (all) =>
       !all.some((s) => s.phase === 'committed') || all.every((s) => s.yes) || 'committed without every vote',
   },
+  // A veto comes too late once the commit has begun.
+  workload: { mayRefuse: ['veto'] },
 };

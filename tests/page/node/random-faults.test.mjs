@@ -140,13 +140,13 @@ const planted = (file) => readFile(new URL(`../../data/planted/progress/${file}`
 const opener = (core) => (script) => openLab(script, { engine: 'in-page', core });
 
 test('random faults have the verdicts of the command line', async () => {
-  for (const { name, edits, verdict, warns } of JSON.parse(await planted('verdicts.json'))) {
+  for (const { name, edits, verdict } of JSON.parse(await planted('verdicts.json'))) {
     const js = edits.reduce((code, [old, edited]) => code.replace(old, edited), await planted(`${name}.js`));
     const openOwn = opener({ js });
     const { lab, start } = await played(`protocol ${name}\nnodes a b c\nseed 1\nrun 5s`, openOwn);
     const profile = { ...FAULTS, ...defaultAmounts(lab), forMs: 20_000, seeds: verdict === 'violated' ? 6 : 2 };
     const { conclusion } = await findSeed(openOwn, { record: recordOf(lab), start }, profile, signal, nothing);
-    assert.deepEqual([conclusion.verdict, Boolean(conclusion.warning)], [verdict, Boolean(warns)], `${name} ${edits}`);
+    assert.equal(conclusion.verdict, verdict, `${name} ${edits}`);
     lab.dispose();
   }
 });

@@ -53,7 +53,7 @@ export function buildRandomFaults(needs) {
   if (body.firstChild) return;
   const progress = h('p', { class: 'help' });
   const openScript = (/** @type {string} */ script) => needs.send({ do: 'open', scenario: null, script });
-  const view = createSearchResult(h('strong', { role: 'status' }), openScript);
+  const view = createSearchResult(h('strong', { role: 'status' }), { play: openScript });
   /** @type {Panel} */
   const panel = {
     ...formOf(defaultAmounts(needs.lab)),
@@ -277,8 +277,8 @@ async function opener({ core }) {
  * @param {string} title - what has happened in the page's own runs
  * @returns {SearchResult}
  */
-function resultOf({ verdict, summary, details, warning, script }, title) {
-  const result = { kind: KINDS[verdict], title, text: summary, details, warning };
+function resultOf({ verdict, summary, details, script }, title) {
+  const result = { kind: KINDS[verdict], title, text: summary, details };
   if (script) return { ...result, title: 'A run with more requests fails', otherRun: script };
   return verdict === 'undecided' ? { ...result, title: `${title}, but undecided` } : result;
 }

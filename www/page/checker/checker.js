@@ -143,7 +143,7 @@ export function createChecker(options) {
  * @returns {(known: SearchStatus) => void}
  */
 function createResult(host, search) {
-  const view = createSearchResult(h('h2'), search.play, { openSign: '… ', isUnfolded: true });
+  const view = createSearchResult(h('h2'), { openSign: '… ', isUnfolded: true });
   const [schedule, othersText] = [h('div', {}), h('span', {})];
   const titleOf = (/** @type {string | null} */ id) =>
     search.setup.properties.find((one) => one.id === id)?.title ?? id ?? '';
@@ -164,7 +164,7 @@ function createResult(host, search) {
   return (known) => {
     latest = known;
     const { sign, title, words } = endingWords(known, titleOf);
-    view.show({ kind: KINDS[sign], title, text: words, details: [effortWords(known)], warning: known.report.warning });
+    view.show({ kind: KINDS[sign], title, text: words, details: [effortWords(known)] });
     show(purpose, !known.found && cards.length > 0);
     if (known.found && known.found.script !== drawn) {
       schedule.replaceChildren(...renderSchedule(known.found, search, () => latest));

@@ -37,8 +37,7 @@ function createParts() {
   const verdict = h('strong', { id: 'plugin-verdict', role: 'status' });
   const hint = h('span', { class: 'hint', text: 'Each edit replays it.' });
   const difference = h('p', { id: 'plugin-difference', role: 'status' });
-  const stalls = { play(/** @type {string} */ _script) {} };
-  const search = createSearchResult(h('strong', { role: 'status' }), (script) => stalls.play(script));
+  const search = createSearchResult(h('strong', { role: 'status' }));
   const result = h('div', { id: 'plugin-result' }, search.heading, ' ', search.body, buttons.longer);
   const field = h('textarea', {
     id: 'plugin-source',
@@ -79,7 +78,6 @@ function createParts() {
     hint,
     difference,
     search,
-    stalls,
     result,
     field,
     host,
@@ -127,8 +125,6 @@ export function createPane(createScriptField, onInput) {
     buttons,
     source,
     label: parts.label,
-    /** Its `play` opens the run of a search's warning. */
-    stalls: parts.stalls,
     /** @param {string} words @param {{message: string, line?: number | null} | null} [error] */
     report(words, error = null) {
       status.textContent = error ? `${error.message.replace(/\.$/, '')}. ${words}` : words;

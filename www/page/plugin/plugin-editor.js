@@ -69,7 +69,6 @@ function assemble(page, tools) {
     return searching.start(session.version(), { js: source.text(), shownScript: lab()?.setup.script, isLonger });
   };
   buttons.search.onclick = () => (searching.latest()?.isRunning ? searching.stop() : search());
-  pane.stalls.play = (script) => onFound(script, session.version());
   buttons.longer.onclick = () => search(true);
   buttons.save.onclick = () => {
     const shown = lab();

@@ -11,17 +11,17 @@ export function resultOfSearch(known, error) {
   if (script) return { kind: 'fails', title: 'The search found a failure', text: '', script };
   if (error) return { kind: 'open', title: 'The search did not finish', text: error };
   if (!known) return { kind: 'open', title: 'The search was stopped', text: '' };
-  const { verdict, summary, details, warning } = known.conclusion;
+  const { verdict, summary, details } = known.conclusion;
   const text = `Searched ${known.effort}.`;
-  if (!known.isOver) return { kind: 'open', title: 'The search was stopped', text, details, warning };
-  if (verdict !== 'held') return { kind: 'open', title: 'The search is undecided', text: summary, details, warning };
-  return { kind: 'holds', title: 'No failure found', text: `${text} This is not a proof.`, details, warning };
+  if (!known.isOver) return { kind: 'open', title: 'The search was stopped', text, details };
+  if (verdict !== 'held') return { kind: 'open', title: 'The search is undecided', text: summary, details };
+  return { kind: 'holds', title: 'No failure found', text: `${text} This is not a proof.`, details };
 }
 
 /**
  * @param {Pick<import('../../engine/messages.js').Lab, 'setup'>} lab
  * @param {{limitMs: number, mayEndEarly: boolean, megabytes: number | null,
- *   onProgress: (text: string, warning: Result['warning']) => void, onEnd: (result: Result) => void}} options
+ *   onProgress: (text: string) => void, onEnd: (result: Result) => void}} options
  * @returns {() => void} ends the search with what it has
  */
 export function searchPlugin({ setup }, { limitMs, mayEndEarly, megabytes, onProgress, onEnd }) {
@@ -43,7 +43,7 @@ export function searchPlugin({ setup }, { limitMs, mayEndEarly, megabytes, onPro
     if (known.isOver) return end();
     beganMs ??= Date.now();
     const seconds = Math.floor((Date.now() - beganMs) / 1000);
-    onProgress(`${seconds} of ${limitMs / 1000} s: ${known.effort}.`, known.conclusion.warning);
+    onProgress(`${seconds} of ${limitMs / 1000} s: ${known.effort}.`);
   }
 
   const stop = startSearch('test', asked, { hear, fail: end });

@@ -40,8 +40,8 @@ export function createSearching({ onChange, onFound }) {
     const control = new AbortController();
     const { signal } = control;
     let isWanted = true;
-    const onProgress = (/** @type {string} */ text, /** @type {Result['warning']} */ warning = null) => {
-      latest = { js, result: { kind: 'open', title: 'Searching …', text, warning }, isRunning: true };
+    const onProgress = (/** @type {string} */ text) => {
+      latest = { js, result: { kind: 'open', title: 'Searching …', text }, isRunning: true };
       onChange();
     };
     const onEnd = (/** @type {Result} */ result) => {

@@ -51,7 +51,7 @@ const LARGER_SHARE: u64 = 6;
 const NEAR_SHARE: u64 = 3;
 const OTHER_SHARE: u64 = 1;
 /// The forms of requests that are drawn from the workload.
-const DRAWN_REQUESTS: usize = 24;
+const DRAWN_REQUESTS: usize = 48;
 /// Time stands still in a walk, so no lease expires. Where that matters, the walks end once this many slices have shown
 /// nothing new.
 const STALE_SLICES: u64 = 300;

@@ -3,7 +3,10 @@
 //! It asks each node, retries with growing waits, and accepts a refusal if another node serves it. A request may block
 //! until another one comes, as `acquire` waits for `release`, so between its tries it sends all other kinds.
 
+use consensus_lab_api::loaded::Exception;
+
 use super::calls::{Call, Calls};
+use super::declares;
 use super::plan::{Plan, requests_by_action};
 use crate::info::ProtocolInfo;
 use crate::network::SimRng;
@@ -33,7 +36,7 @@ const ROUNDS_MAX: u32 = 60;
 /// A part of a run in which each node is asked.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Phase {
-    /// The cluster may still be forming, so an unanswered request is sent again.
+    /// The cluster may still be forming, so a client that retries sends an unanswered request again.
     First,
     /// It has served before, and has no excuse for losing a request.
     Again,
@@ -70,6 +73,8 @@ pub struct Client<'a> {
     pub plan: &'a Plan,
     pub rng: SimRng,
     pub convergence_ms: u64,
+    /// Whether the protocol relies on it to send an unanswered request again.
+    pub retries: bool,
     pub phase: Phase,
     /// The index of the phase's first call.
     pub first_call: usize,
@@ -93,6 +98,7 @@ impl<'a> Client<'a> {
             plan,
             rng: SimRng::new(plan.seed),
             convergence_ms,
+            retries: declares(info, &Exception::ClientsRetry),
             phase: Phase::First,
             first_call: 0,
             targets,
@@ -126,7 +132,7 @@ impl<'a> Client<'a> {
         let mut idle_since_ms = self.calls.now_ms;
         for round in 0..ROUNDS_MAX {
             let score = self.score();
-            if round > 0 {
+            if round > 0 && !self.plan.is_alone {
                 self.unblock();
             }
             if !self.is_passive() && (round == 0 || phase != Phase::Lossy) {
@@ -180,6 +186,10 @@ impl<'a> Client<'a> {
     }
 
     fn lack(&self) -> Option<Lack> {
+        let ask = &self.plan.ask;
+        if ask.may_block && (self.is_passive() || self.phase == Phase::Lossy) {
+            return None;
+        }
         if self.is_passive() {
             let is_asked = |call: &Call| self.targets.iter().any(|(node, _)| *node == call.node);
             let is_owed =
@@ -195,6 +205,7 @@ impl<'a> Client<'a> {
         if self.plan.ask.request.is_empty() || (may_refuse && !self.plan.ask.shows.is_empty()) {
             return effect;
         }
+        let may_refuse = may_refuse || ask.may_refuse;
         if self.plan.keeps_down() {
             // A request that is only for a node that is down cannot even be sent.
             let is_asked = self.targets.iter().any(|(_, tries)| !tries.is_empty());
@@ -203,14 +214,17 @@ impl<'a> Client<'a> {
             return lack.filter(|_| is_asked);
         }
         let unserved = Vec::from_iter(self.targets.iter().map(|it| &it.1).filter(|tries| !self.has_success(tries)));
-        if let Some(call) = unserved.iter().find_map(|tries| self.owed(tries)) {
+        if let Some(call) = unserved.iter().find_map(|tries| self.owed(tries)).filter(|_| !ask.may_block) {
             return Some(Lack::Answer(call));
         }
         if unserved.len() == self.targets.len() && !may_refuse {
             return Some(Lack::Success);
         }
         let refused = unserved.iter().find_map(|tries| tries.last()).filter(|_| self.is_symmetric);
-        refused.map(|call| Lack::SuccessAt(*call)).or(effect)
+        let refused = refused.filter(|_| !ask.may_refuse && !ask.may_block);
+        // A request that may be refused has an effect only if it was not.
+        let is_due = !ask.may_refuse || unserved.len() < self.targets.len();
+        refused.map(|call| Lack::SuccessAt(*call)).or(effect.filter(|_| is_due))
     }
 
     fn ask_round(&mut self, is_together: bool, asks_all: bool) -> Result<(), Diagnostic> {
@@ -220,7 +234,8 @@ impl<'a> Client<'a> {
             let is_due = match self.has_success(tries) {
                 true => asks_all || lacks_effect,
                 false => {
-                    matches!(self.phase, Phase::First | Phase::Healed | Phase::Retry) || self.owed(tries).is_none()
+                    let is_resent = self.phase.needs_only_last_try() || (self.phase == Phase::First && self.retries);
+                    is_resent || self.owed(tries).is_none()
                 }
             };
             if !is_due {
@@ -239,15 +254,10 @@ impl<'a> Client<'a> {
         Ok(())
     }
 
-    /// A protocol without a timer cannot send anything again, so it evidently leaves that to its clients.
     fn lose_messages(&mut self) {
-        let Self { calls, rng, info, .. } = self;
-        // A plug-in has a column of timeouts if it declares one. The bug may be that it never sets it.
-        let declares_timeout = info.appearance.timeout_rank > 0;
-        if declares_timeout || calls.runner.world().timers().next().is_some() {
-            calls.wait_for_hops(rng);
-            Faults::default().inject("drop {messages}", calls.now_ms, &mut calls.runner, rng);
-        }
+        let Self { calls, rng, .. } = self;
+        calls.wait_for_hops(rng);
+        Faults::default().inject("drop {messages}", calls.now_ms, &mut calls.runner, rng);
     }
 
     /// One try at a node, unless the request has a fixed target.

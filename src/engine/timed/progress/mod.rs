@@ -1,8 +1,8 @@
 //! The progress test of a plug-in: does the cluster serve requests, and go on serving them?
 //!
 //! Invariants hold in a cluster that has stopped, so this needs no declaration. The first runs have no fault, one for
-//! each kind of request. Each later run has a few faults, heals them all, and asks again. A stall is a violation if the
-//! protocol's proof promises the request, and otherwise only a warning, because a protocol may block by design.
+//! each kind of request. Each later run has a few faults, heals them all, and asks again. A stall is a failure, which names
+//! the [`Exception`] that the author can declare if it is meant.
 //!
 //! The checker's fast walks reach far more orders of events. The test also judges the walks that seem to end in a stall.
 
@@ -13,33 +13,20 @@ mod play;
 mod shrink;
 mod walked;
 
-use serde::Serialize;
+use consensus_lab_api::loaded::Exception;
 
-use super::control::{Failure, PROOF};
+use super::control::{Failure, PROGRESS, PROOF};
 use super::schedule::head;
 use crate::collections::SortedMap;
 use crate::info::ProtocolInfo;
 use crate::module::Module;
 use crate::registry::Registry;
-use crate::scenario::{Scenario, read_with, saved_failure::as_test};
+use crate::scenario::{Scenario, read_with};
 use crate::view::count_of;
 use client::Phase;
 use plan::{Ask, Plan, Resumed};
-use play::{Ending, Habit, Stall, play};
+use play::{Ending, Habit, Need, Stall, need_of, play};
 pub use walked::{ClientRequests, WalkedRun};
-
-/// A run that looks wrong and breaks no promise: a stall, or a failure that needs a repeated value.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct StallWarning {
-    /// What has happened.
-    pub summary: String,
-    /// What to declare.
-    pub advice: String,
-    /// The run, with an expectation that fails.
-    pub script: String,
-}
 
 pub struct ProgressTest {
     /// Any scenario of the protocol.
@@ -51,13 +38,16 @@ pub struct ProgressTest {
     calm_passes: u64,
     healed_passes: u64,
     undecided: u64,
-    /// The first stall that is no violation.
-    warning: Option<StallWarning>,
-    /// The first request that hangs after a loss. Any other stall says more.
-    lost_request: Option<StallWarning>,
+    /// Whether the asks have been tried, to see which of them may be refused.
+    has_tried_asks: bool,
 }
 
-/// Whether a protocol promises progress.
+/// Whether a plug-in declares this.
+pub fn declares(info: &ProtocolInfo, exception: &Exception) -> bool {
+    info.loaded.as_ref().is_some_and(|plugin| plugin.exceptions().contains(exception))
+}
+
+/// Whether a protocol names a request or an effect that shows progress.
 pub fn has_proof(info: &ProtocolInfo) -> bool {
     !info.proof.ask.is_empty() || !info.proof.shows.is_empty()
 }
@@ -74,13 +64,8 @@ impl ProgressTest {
             calm_passes: 0,
             healed_passes: 0,
             undecided: 0,
-            warning: None,
-            lost_request: None,
+            has_tried_asks: false,
         })
-    }
-
-    pub fn warning(&self) -> Option<&StallWarning> {
-        self.warning.as_ref().or(self.lost_request.as_ref())
     }
 
     fn info(&self) -> &ProtocolInfo {
@@ -94,20 +79,17 @@ impl ProgressTest {
 
     /// Whether the run with this number, or a later one, could show anything new.
     pub fn has_work(&self, number: u64) -> bool {
-        (self.warning.is_none() || has_proof(self.info()))
-            && (number < self.calm_runs() || self.info().workload.ends_with_proof)
+        number < self.calm_runs() || self.info().workload.ends_with_proof
     }
 
-    /// Plays the run with this number. Returns a broken promise, or an invariant that was violated on the way.
+    /// Plays the run with this number. Returns a stall, or an invariant that was violated on the way.
     pub fn play(&mut self, number: u64) -> Option<Failure> {
-        let plan = Plan::draw(self.info(), self.like.module, &self.asks, number);
-        let is_lossy = plan.is_lossy;
-        let is_known =
-            if is_lossy { self.warning().is_some() } else { self.warning.is_some() && !plan.ask.is_promised };
-        if !self.has_work(number) || is_known {
+        if !self.has_work(number) {
             return None;
         }
-        let has_faults = is_lossy || !plan.moves.is_empty();
+        self.try_asks();
+        let plan = Plan::draw(self.info(), self.like.module, &self.asks, number);
+        let has_faults = plan.is_lossy || !plan.moves.is_empty();
         let ending = self.play_and_shrink(plan);
         match ending {
             Ending::Served if has_faults => self.healed_passes += 1,
@@ -115,25 +97,25 @@ impl ProgressTest {
             Ending::Undecided => self.undecided += 1,
             Ending::Violated(_) | Ending::Stalled(_) => {}
         }
-        self.record(ending)
+        ending.into_failure()
     }
 
-    /// Returns a failure, and keeps a warning.
-    fn record(&mut self, ending: Ending) -> Option<Failure> {
-        let stall = match ending {
-            Ending::Served | Ending::Undecided => return None,
-            Ending::Violated(failure) => return Some(failure),
-            Ending::Stalled(stall) => stall,
-        };
-        let Stall { is_promised, mut violation, schedule, advice, phase, .. } = *stall;
-        if is_promised {
-            violation.message = format!("{} {advice}", violation.message).trim_end().to_owned();
-            return Some(Failure { property: PROOF, violation, schedule });
+    /// Refusals prove little of a request that has succeeded once, but only with the right words or after the right other one.
+    fn try_asks(&mut self) {
+        if std::mem::replace(&mut self.has_tried_asks, true) {
+            return;
         }
-        let script = as_test(&schedule.to_string(), "progress");
-        let first = if phase == Phase::Lossy { &mut self.lost_request } else { &mut self.warning };
-        first.get_or_insert(StallWarning { summary: violation.message, advice, script });
-        None
+        for index in 0..self.asks.len() {
+            let ask = &self.asks[index];
+            if ask.is_proof || ask.may_refuse {
+                continue;
+            }
+            match self.sampling(|| need_of(&self.like, ask)) {
+                Ok(Need::Nothing) => self.asks[index].is_lucky = ask.has_drawn_words(),
+                Ok(Need::OtherRequest) => self.asks[index].may_refuse = true,
+                Ok(Need::Unknown) | Err(_) => {}
+            }
+        }
     }
 
     /// The other strategies report a workload or a proof that is invalid.
@@ -151,15 +133,15 @@ impl ProgressTest {
 
     fn play_and_shrink(&self, plan: Plan) -> Ending {
         match self.play_to_stall(plan) {
-            (plan, Ending::Stalled(stall)) if stall.is_promised || self.warning.is_none() => {
+            (plan, Ending::Stalled(stall)) => {
                 Ending::Stalled(self.sampling(|| shrink::shrunk(&self.like, plan, stall)))
             }
             (_, ending) => ending,
         }
     }
 
-    /// If the run stalls without breaking a promise, this asks for the proof's request too. If that is stuck as well, the
-    /// result has the plan which shows it.
+    /// If a request stays unanswered, this has the client send it again. If that does not help either, the result has the
+    /// plan which shows it.
     fn play_to_stall(&self, plan: Plan) -> (Plan, Ending) {
         let ending = self.play_plan(&plan);
         let Ending::Stalled(stall) = &ending else { return (plan, ending) };
@@ -170,25 +152,31 @@ impl ProgressTest {
             let is_luck = !matches!(self.play_plan(&other), Ending::Stalled(_));
             return (plan, if is_luck { Ending::Undecided } else { ending });
         }
-        if !stall.is_promised && self.asks[0].is_promised && (!plan.ask.is_promised || stall.phase == Phase::Lossy) {
-            let lines = stall.cause.clone();
-            let mut proof = plan.resuming(Resumed {
-                lines,
+        if stall.may_need_retry {
+            let is_race = stall.phase == Phase::Together;
+            let again = plan.resuming(Resumed {
+                lines: stall.cause.clone(),
                 healed_ms: stall.healed_ms,
-                phase: Phase::Healed,
+                phase: if is_race { Phase::Retry } else { Phase::Healed },
                 is_passive: false,
                 is_symmetric: false,
                 keeps_down: plan.keeps_down(),
                 only: None,
             });
-            proof.ask = self.asks[0].clone();
-            if let Ending::Stalled(stall) = self.play_plan(&proof)
-                && stall.is_promised
-            {
-                return (proof, Ending::Stalled(stall));
+            if let Ending::Stalled(stall) = self.play_plan(&again) {
+                return (again, Ending::Stalled(stall));
             }
         }
         (plan, ending)
+    }
+
+    /// Why its runs are no evidence, if it has decided none.
+    pub fn doubt(&self) -> Option<String> {
+        let is_untested = self.undecided > 0 && self.calm_passes + self.healed_passes == 0;
+        is_untested.then(|| {
+            "Progress was not tested: each of its runs reached a limit, or had a stall that something excused."
+                .to_owned()
+        })
     }
 
     /// How much it has played, for a report.
@@ -199,18 +187,38 @@ impl ProgressTest {
     }
 }
 
+impl Ending {
+    fn into_failure(self) -> Option<Failure> {
+        match self {
+            Self::Served | Self::Undecided => None,
+            Self::Violated(failure) => Some(failure),
+            Self::Stalled(stall) => {
+                let Stall { is_proof, mut violation, schedule, advice, .. } = *stall;
+                violation.message = format!("{} {advice}", violation.message).trim_end().to_owned();
+                Some(Failure { property: if is_proof { PROOF } else { PROGRESS }, violation, schedule })
+            }
+        }
+    }
+}
+
 /// A sentence for each kind of progress that no search requires of a plug-in.
 pub fn unchecked(info: &ProtocolInfo) -> Vec<String> {
     let mut all = Vec::new();
     if !has_proof(info) {
         let has_liveness = info.properties.iter().any(|it| it.kind != crate::info::PropertyKind::Safety);
-        match Ask::all(info).first() {
-            Some(ask) => all.push(format!("Not required: progress. To make a stall fail, add: {}", ask.as_proof())),
-            None if has_liveness => {}
-            None => all.push("Not checked: progress. Declare “liveness”, or a “proof” with “expect”.".to_owned()),
+        if !has_liveness && Ask::all(info).is_empty() {
+            all.push("Not checked: progress. Declare “liveness”, or a “proof” with “expect”.".to_owned());
         }
     } else if info.proof.shows.is_empty() {
         all.push("Not checked: the effect of the proof's request on the nodes. Declare proof.expect.".to_owned());
+    }
+    for exception in info.loaded.iter().flat_map(|plugin| plugin.exceptions()) {
+        all.extend(match exception {
+            Exception::ClientsRetry => Some("Not required: an answer to each try, because clients retry.".to_owned()),
+            Exception::MayBlock(verb) => Some(format!("Not required: an answer to “{verb}”, which may block.")),
+            Exception::MayRefuse(verb) => Some(format!("Not required: success of “{verb}”, which may be refused.")),
+            Exception::UniqueValues | Exception::OneShot => None,
+        });
     }
     if !info.workload.ends_with_proof && info.tolerance.is_none() {
         all.push("Not checked: requests after faults, because workload.endsWithProof is false.".to_owned());

@@ -1,9 +1,9 @@
 //! What a run of the progress test draws from its number: the cluster, the request that it is about, and the faults.
 
-use consensus_lab_api::loaded::WorkloadVariant;
+use consensus_lab_api::loaded::{Exception, WorkloadVariant};
 
 use super::client::Phase;
-use super::has_proof;
+use super::{declares, has_proof};
 use crate::info::ProtocolInfo;
 use crate::module::Module;
 use crate::network::SimRng;
@@ -12,7 +12,7 @@ use crate::timed::schedule::first_word;
 use crate::timed::sizes::UNDECLARED_NODES_MAX;
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{actions_of, node_names, size_values};
-use crate::timed::{FaultPolicy, Header, Line};
+use crate::timed::{FaultPolicy, Header, Line, RequestLine};
 
 const MOVES_MAX: u64 = 4;
 /// The share of runs that are about the first kind of request, which is the proof's if there is one.
@@ -30,33 +30,46 @@ pub struct Ask {
     /// A template of the expectation that shows its effect; it may be empty.
     pub shows: &'static str,
     /// Whether it is the proof's.
-    pub is_promised: bool,
+    pub is_proof: bool,
+    /// Whether a node may leave it unanswered, and whether all may refuse it.
+    pub may_block: bool,
+    pub may_refuse: bool,
+    /// Whether its success may depend on the words that are drawn for it.
+    pub is_lucky: bool,
 }
 
 impl Ask {
-    /// The proof's, and one for each other verb with which an action of the workload begins.
+    fn new(info: &ProtocolInfo, request: String, is_proof: bool) -> Self {
+        let verb = first_word(&request).0;
+        Self {
+            shows: if is_proof { info.proof.shows } else { "" },
+            is_proof,
+            may_block: declares(info, &Exception::MayBlock(verb.to_owned())),
+            may_refuse: declares(info, &Exception::MayRefuse(verb.to_owned())),
+            is_lucky: false,
+            request,
+        }
+    }
+
+    /// The proof's, and one for each other verb with which an action of the workload begins, unless that may block.
     pub fn all(info: &ProtocolInfo) -> Vec<Self> {
-        let proof = Self { request: info.proof.ask.to_owned(), shows: info.proof.shows, is_promised: true };
-        let mut all = Vec::from_iter(has_proof(info).then_some(proof));
+        let mut all = Vec::from_iter(has_proof(info).then(|| Self::new(info, info.proof.ask.to_owned(), true)));
         for request in requests_by_action(info).into_iter().filter_map(|steps| steps.into_iter().next()) {
-            if all.iter().all(|known| known.verb() != first_word(&request).0) {
-                all.push(Self { request, shows: "", is_promised: false });
+            let ask = Self::new(info, request, false);
+            if !ask.may_block && all.iter().all(|known| known.verb() != ask.verb()) {
+                all.push(ask);
             }
         }
         all
     }
 
-    pub fn verb(&self) -> &str {
-        first_word(&self.request).0
+    /// Whether it has a placeholder besides its receiver and a new value.
+    pub fn has_drawn_words(&self) -> bool {
+        RequestLine::read(&self.request).words.replace("{n}", "").replace("{key}", "").contains('{')
     }
 
-    /// The declaration that would promise it. A proof knows fewer placeholders than a workload.
-    pub fn as_proof(&self) -> String {
-        let kept = [("n", "{n}"), ("node", "{node}"), ("other", "{node}"), ("nodes", "{node}")];
-        let values = kept.into_iter().chain([("key", "x"), ("client", "c{n}"), ("serial", "1")]);
-        let values = Vec::from_iter(values.map(|(name, value)| (name, value.to_owned())));
-        let request = expand(&self.request, &values, &mut SimRng::new(1));
-        format!("proof: {{ request: '{}' }}", request.replace('\'', "\\'"))
+    pub fn verb(&self) -> &str {
+        first_word(&self.request).0
     }
 }
 
@@ -123,6 +136,8 @@ pub struct Plan {
     pub is_cold: bool,
     /// Whether it loses messages after each request, in place of any moves.
     pub is_lossy: bool,
+    /// Whether the client sends no other kind of request.
+    pub is_alone: bool,
     /// The phase that is known to stall. The client does not insist there, which gives a shorter script.
     pub brief_phase: Option<usize>,
     /// Takes the place of the moves and of all phases.
@@ -169,6 +184,7 @@ impl Plan {
         let kinds = kinds.filter(|it| policy.allows_in_chaos(it.word));
         let faults = Vec::from_iter(kinds.flat_map(|it| vec![it.lines; it.single.max(1)]));
         let is_lossy = !is_calm && number.is_multiple_of(LOSSY_PERIOD) && policy.allows_word("drop");
+        let is_lossy = is_lossy && !declares(info, &Exception::ClientsRetry);
         let mut moves = Vec::new();
         for _ in 0..if is_calm || is_lossy { 0 } else { rng.between(0, MOVES_MAX) } {
             let seed = rng.between(0, u32::MAX.into());
@@ -186,6 +202,7 @@ impl Plan {
             moves,
             is_cold: chance(rng, COLD_PERCENT),
             is_lossy,
+            is_alone: false,
             brief_phase: None,
             resumed: None,
         }
@@ -206,6 +223,7 @@ impl Plan {
             moves: Vec::new(),
             is_cold: false,
             is_lossy: false,
+            is_alone: false,
             brief_phase: None,
             resumed: None,
         }

@@ -3,21 +3,23 @@
 //! That script becomes a regression test, so its expectation has to hold once the code is fixed, even if another node
 //! leads then.
 
+use consensus_lab_api::loaded::Exception;
+
 use super::calls::{Call, Calls};
 use super::client::{Client, Lack, Phase, targets_of};
-use super::has_proof;
-use super::plan::{Ask, Move, Plan, Played};
+use super::plan::{Ask, Move, Plan, Played, live_sizes, requests_by_action};
 use crate::info::PropertyKind;
 use crate::network::SimRng;
 use crate::scenario::{Diagnostic, Scenario, excuses_stall, play_up_to, read_with, stepper::why_fails};
 use crate::system_model::FaultSet;
 use crate::timed::control::Failure;
 use crate::timed::generators::faults::Faults;
+use crate::timed::schedule::first_word;
 use crate::timed::script::{Violation, judge};
 use crate::timed::settle::{READY_MS, convergence_ms};
 use crate::timed::template::{chance, pick};
 use crate::timed::workload::receivers;
-use crate::timed::{Coverage, RequestLine, Runner, Schedule, fault_kinds::HEAL, runner::Deadlines};
+use crate::timed::{Coverage, FaultPolicy, RequestLine, Runner, Schedule, fault_kinds::HEAL, runner::Deadlines};
 use crate::view::list_of;
 
 /// The time for a cluster to form before it is asked.
@@ -26,6 +28,8 @@ const FORMING_MS: u64 = 3_000;
 const EVENTS_MAX: u64 = 50_000;
 /// A fault lasts up to one of these times: a few messages, a short timer, or a long one.
 const FAULT_MS_MAX: [u64; 3] = [50, 600, 3_000];
+/// A request whose blanks are drawn gets this many chances to fit what other requests have done.
+const FITTING_SEEDS: u64 = 8;
 /// The healing of a run whose crashed nodes stay down.
 const HEAL_LINKS: &str = "merge";
 
@@ -41,8 +45,10 @@ pub struct Stall {
     pub violation: Violation,
     pub schedule: Schedule,
     pub advice: String,
-    /// Whether it breaks the promise of the proof.
-    pub is_promised: bool,
+    /// Whether its request is the proof's.
+    pub is_proof: bool,
+    /// Whether it is an unanswered request that the client has not sent again.
+    pub may_need_retry: bool,
     pub has_faults: bool,
     /// The index of its phase.
     pub phase_index: usize,
@@ -102,6 +108,47 @@ pub fn habit(like: &Scenario, plan: &Plan) -> Result<Habit, Diagnostic> {
         })?;
     }
     Ok(Habit { is_answered_alone, is_served, is_symmetric })
+}
+
+/// What a request needs in order to succeed in a fresh cluster.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Need {
+    Nothing,
+    /// The right other request, as `remove {item}` needs an `add` of that item.
+    OtherRequest,
+    /// Nothing that the client can do helps.
+    Unknown,
+}
+
+/// Finds out whether a fresh cluster serves a request alone, or one with its verb after other requests.
+pub fn need_of(like: &Scenario, ask: &Ask) -> Result<Need, Diagnostic> {
+    let info = like.info()?;
+    let (min, max) = live_sizes(info, &FaultPolicy::new(info));
+    let plan = Plan::plain(info, like.module, ask, info.proof.nodes_min.max(3).clamp(min, max).into());
+    let is_refused = with_run(like, &Plan { is_alone: true, ..plan.clone() }, |Run { client, .. }| {
+        client.calls.wait(FORMING_MS);
+        Ok(matches!(client.serve(Phase::First, false)?, Some(Lack::Success)))
+    })?;
+    if !is_refused {
+        return Ok(Need::Nothing);
+    }
+    let mut templates = requests_by_action(info).concat();
+    templates.retain(|template| first_word(template).0 == ask.verb());
+    for seed in 1..=FITTING_SEEDS {
+        for request in &templates {
+            let plan = Plan { seed, ask: Ask { request: request.clone(), ..ask.clone() }, ..plan.clone() };
+            let is_served = with_run(like, &plan, |run| {
+                run.client.calls.wait(FORMING_MS);
+                run.client.unblock();
+                run.client.serve(Phase::First, false)?;
+                Ok(run.successes() > 0)
+            })?;
+            if is_served {
+                return Ok(Need::OtherRequest);
+            }
+        }
+    }
+    Ok(Need::Unknown)
 }
 
 /// Starts the cluster of a plan.
@@ -171,17 +218,13 @@ impl Run<'_> {
                 self.heal();
             }
             let is_brief = plan.brief_phase == Some(index);
-            let Some(lack) = self.client.serve(*phase, is_brief)? else { continue };
-            let mut stall = self.stall(lack, index)?;
-            // To lose a race is no failure, but it is one if asking again does not help.
-            if *phase == Phase::Together
-                && plan.ask.is_promised
-                && stall.as_ref().is_some_and(|it| !it.is_promised)
-                && let Some(lack) = self.client.serve(Phase::Retry, is_brief)?
-            {
-                stall = self.stall(lack, index)?.or(stall);
+            let mut lack = self.client.serve(*phase, is_brief)?;
+            if *phase == Phase::Together && self.client.retries && matches!(lack, Some(Lack::Answer(_))) {
+                lack = self.client.serve(Phase::Retry, is_brief)?;
             }
-            return Ok(stall.map_or(Ending::Undecided, |it| Ending::Stalled(Box::new(it))));
+            if let Some(lack) = lack {
+                return Ok(self.stall(lack, index)?.map_or(Ending::Undecided, |it| Ending::Stalled(Box::new(it))));
+            }
         }
         Ok(Ending::Served)
     }
@@ -242,10 +285,14 @@ impl Run<'_> {
     fn stall(&mut self, lack: Lack, phase_index: usize) -> Result<Option<Stall>, Diagnostic> {
         let runner = &self.client.calls.runner;
         let is_refusal = matches!(lack, Lack::Success | Lack::SuccessAt(_));
-        if !runner.must_converge() || excuses_stall(runner.world()) || (is_refusal && self.may_refuse()) {
+        if !runner.must_converge() || excuses_stall(runner.world()) || (is_refusal && self.may_be_bad_luck()) {
             return Ok(None);
         }
-        let is_promised = self.is_promised(lack);
+        let is_proof = self.client.plan.ask.is_proof;
+        let may_need_retry = matches!(lack, Lack::Answer(_))
+            && !self.client.retries
+            && matches!(self.client.phase, Phase::First | Phase::Together | Phase::Lossy);
+        let advice = self.advice(lack, may_need_retry);
         let Client { calls, phase, is_symmetric, .. } = &self.client;
         let (phase, is_symmetric) = (*phase, *is_symmetric);
         let cause = calls.played(self.healed_at.unwrap_or(calls.runner.lines.len()));
@@ -253,7 +300,7 @@ impl Run<'_> {
             Lack::Answer(index) | Lack::SuccessAt(index) => Some(calls.all[index].node.clone()),
             Lack::Success | Lack::Effect => None,
         };
-        let (expected, what) = self.last_try(lack, is_promised)?;
+        let (expected, what) = self.last_try(lack)?;
         let has_faults = phase == Phase::Healed;
         let down = self.client.down_nodes();
         let while_down = format!("while {} {} down", list_of(&down), if down.len() == 1 { "stays" } else { "stay" });
@@ -265,7 +312,7 @@ impl Run<'_> {
             Phase::Lossy | Phase::Retry => "with no fault at all, after simultaneous requests",
             _ => "with no fault at all",
         };
-        let subject = if is_promised { "The proof request fails" } else { "Progress stops" };
+        let subject = if is_proof { "The proof request fails" } else { "Progress stops" };
         let message = format!("{subject} {when}, in a cluster of {}. {what}", self.client.plan.names.len());
         let violation = Violation { expected, message, time_ms: self.client.calls.now_ms - 1 };
         let schedule = self.schedule(&violation);
@@ -273,13 +320,13 @@ impl Run<'_> {
         let scenario = read_with(self.client.calls.runner.scenario.registry(), &script, None)?;
         let is_confirmed = !self.client.calls.runner.is_stopped()
             && judge(&script, &scenario, &mut Coverage::default(), false)?.outcome.violation().is_some();
-        let advice = self.advice(is_promised, is_refusal);
         let events = self.client.calls.runner.world().frame();
         Ok(is_confirmed.then_some(Stall {
             violation,
             schedule,
             advice,
-            is_promised,
+            is_proof,
+            may_need_retry,
             has_faults,
             phase_index,
             phase,
@@ -295,39 +342,18 @@ impl Run<'_> {
         self.client.calls.all.iter().filter(|call| call.is_done() && call.verb() == self.client.plan.ask.verb()).count()
     }
 
-    /// Whether refusals may be right: a `cas` fails for its values, while the cluster does other work.
-    fn may_refuse(&self) -> bool {
+    /// Whether refusals may be due to the words that were drawn, as for `remove {other}`, while the cluster does other work.
+    fn may_be_bad_luck(&self) -> bool {
         let Client { calls, plan, first_call, .. } = &self.client;
         let is_work = |call: &Call| call.is_done() && !call.is_local && call.verb() != plan.ask.verb();
-        !plan.ask.is_promised && calls.all[*first_call..].iter().any(is_work)
-    }
-
-    fn is_promised(&self, lack: Lack) -> bool {
-        let client = &self.client;
-        let is_shown = client.is_shown && !client.plan.ask.shows.is_empty();
-        let may_be_meant = match lack {
-            _ if client.phase == Phase::Lossy => true,
-            // The loser of a race may be left to its client's timeout.
-            Lack::Answer(_) if client.is_one_shot() => self.successes() > 0,
-            Lack::Answer(_) => client.phase == Phase::Together,
-            // The first request may have decided everything, although the protocol does not say so.
-            Lack::Success => is_shown && self.successes() <= 1 && client.phase != Phase::First,
-            Lack::SuccessAt(_) | Lack::Effect => false,
-        };
-        client.plan.ask.is_promised && !may_be_meant
+        plan.ask.is_lucky && calls.all[*first_call..].iter().any(is_work)
     }
 
     /// Ends the run with a request that fixed code would serve. Returns the expectation, and what happens instead.
-    fn last_try(&mut self, lack: Lack, is_promised: bool) -> Result<(String, String), Diagnostic> {
+    fn last_try(&mut self, lack: Lack) -> Result<(String, String), Diagnostic> {
         let client = &mut self.client;
         let Client { info, plan, .. } = *client;
-        // Only a failure is saved as a test, so a warning can do without what fixed code would need.
-        let unblock = |client: &mut Client<'_>| {
-            if is_promised {
-                client.unblock();
-            }
-        };
-        unblock(client);
+        client.unblock();
         let down = client.down_nodes();
         let mut nodes = receivers(info, &plan.names, &plan.ask.request);
         nodes.retain(|node| !down.contains(node));
@@ -355,11 +381,9 @@ impl Run<'_> {
             }
         }
         if matches!(lack, Lack::Answer(_)) {
-            unblock(client);
+            client.unblock();
         }
-        if is_promised || client.calls.runner.fresh_value > number {
-            client.calls.wait(client.convergence_ms);
-        }
+        client.calls.wait(client.convergence_ms);
         let Calls { runner, all, .. } = &mut client.calls;
         if let Some(call @ Call { node, words, line, .. }) = call.map(|index| &all[index]) {
             runner.lines[*line].words = format!("{words} at {node}");
@@ -376,31 +400,36 @@ impl Run<'_> {
         })
     }
 
-    fn advice(&self, is_promised: bool, is_refusal: bool) -> String {
-        let Client { info, plan, phase, .. } = self.client;
-        if phase == Phase::Lossy {
-            return "That is no failure, because a client can retry. To avoid it, send the messages again, or answer “unknown” \
-                    after a timeout.".to_owned();
-        }
-        let mut sentences = Vec::new();
-        if !self.client.down_nodes().is_empty() {
-            sentences.push("Wait for no particular node, or take over its work after a timeout. Only if the protocol needs more nodes, change proof.down.".to_owned());
-        } else if phase == Phase::Healed && self.has_faults() {
-            sentences.push(
-                "Send lost messages again, and resume unfinished work in init. Only if the protocol assumes that a \
-                 fault never happens, list it in workload.excludedFaults."
-                    .to_owned(),
-            );
-        } else if is_refusal && self.successes() == 1 {
-            sentences
-                .push("Only the first one succeeded. If that is meant, add: workload: { oneShot: true }.".to_owned());
-        }
-        if !has_proof(info) {
-            sentences.push(format!("To make a stall fail, add: {}", plan.ask.as_proof()));
-        } else if !is_promised {
-            sentences.push("The proof does not rule this out, so it is no failure.".to_owned());
-        }
-        sentences.join(" ")
+    /// How such a stall is usually fixed, and what to declare if it is meant.
+    fn advice(&self, lack: Lack, may_need_retry: bool) -> String {
+        let Client { plan, phase, .. } = self.client;
+        let verb = plan.ask.verb();
+        let fix = match phase {
+            _ if !self.client.down_nodes().is_empty() => {
+                "Wait for no particular node, or take over its work after a timeout. Only if the protocol needs more nodes, \
+                 change proof.down."
+            }
+            Phase::Lossy if self.has_faults() => "Send the messages again, or answer “unknown” after a timeout.",
+            Phase::Healed if self.has_faults() => {
+                "Send lost messages again, and resume unfinished work in init. Only if the protocol assumes that a fault \
+                 never happens, list it in workload.excludedFaults."
+            }
+            _ => "",
+        };
+        let is_main = plan.ask.is_proof || Ask::all(self.client.info).len() == 1;
+        let is_first_only = is_main && self.successes() == 1 && !self.has_faults() && !self.client.is_one_shot();
+        let exception = match lack {
+            Lack::Effect => String::new(),
+            Lack::Answer(_) if may_need_retry => {
+                format!("If clients send an unanswered request again, add: {}", Exception::ClientsRetry)
+            }
+            Lack::Answer(_) => format!("If “{verb}” may wait for ever, add: {}", Exception::MayBlock(verb.to_owned())),
+            _ if is_first_only => {
+                format!("Only the first one succeeded. If that is meant, add: {}", Exception::OneShot)
+            }
+            _ => format!("If “{verb}” may be refused for good, add: {}", Exception::MayRefuse(verb.to_owned())),
+        };
+        format!("{fix} {exception}").trim().to_owned()
     }
 
     fn schedule(&self, violation: &Violation) -> Schedule {

@@ -37,11 +37,11 @@ pub fn shrunk(like: &Scenario, plan: Plan, stall: Box<Stall>) -> Box<Stall> {
 }
 
 impl Shrinker<'_> {
-    /// Goes on with another plan if that stalls too, and is as much a failure.
+    /// Goes on with another plan if that stalls too, and a retry helps just as much.
     fn attempt(&mut self, plan: Plan) -> bool {
         let Ok(Ending::Stalled(stall)) = play(self.like, &plan) else { return false };
         self.events += stall.events;
-        let is_alike = stall.is_promised == self.best.is_promised;
+        let is_alike = stall.may_need_retry == self.best.may_need_retry;
         if is_alike {
             self.plan = plan;
             self.best = stall;
@@ -80,7 +80,7 @@ impl Shrinker<'_> {
         if !self.like.info().is_ok_and(|info| info.workload.ends_with_proof) {
             return false;
         }
-        let Stall { cause, healed_ms, phase, is_symmetric, .. } = &*self.best;
+        let Stall { cause, healed_ms, phase, is_symmetric, may_need_retry, .. } = &*self.best;
         let lasting = Resumed {
             lines: cause.clone(),
             healed_ms: *healed_ms,
@@ -92,8 +92,8 @@ impl Shrinker<'_> {
             only: None,
         };
         let passive = Resumed { phase: *phase, is_passive: true, ..lasting.clone() };
-        let may_be_passive = !phase.needs_only_last_try() && *phase != Phase::First;
-        (*phase != Phase::Lossy && self.attempt(self.plan.resuming(lasting)))
+        let may_be_passive = *may_need_retry || *phase == Phase::Again;
+        (!may_need_retry && self.attempt(self.plan.resuming(lasting)))
             || (may_be_passive && self.attempt(self.plan.resuming(passive)))
     }
 

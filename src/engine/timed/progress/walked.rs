@@ -1,11 +1,12 @@
 //! The progress test's part in the checker's fast walks: it says what they should ask for, and judges their suspects.
 
+use consensus_lab_api::loaded::Exception;
 use consensus_lab_api::walker::Lack;
 
 use super::client::Phase;
 use super::plan::{Ask, Plan, Played, Resumed, live_sizes, requests_by_action};
 use super::play::{Ending, habit};
-use super::{ProgressTest, has_proof};
+use super::{ProgressTest, declares};
 use crate::info::ProtocolInfo;
 use crate::timed::control::Failure;
 use crate::timed::{FaultPolicy, Line};
@@ -51,34 +52,24 @@ impl ProgressTest {
         self.info().workload.ends_with_proof
             && match lack {
                 Lack::Liveness => false,
-                Lack::Service => self.warning.is_none() || has_proof(self.info()),
-                Lack::Answer => self.warning().is_none(),
+                Lack::Service => true,
+                Lack::Answer => !declares(self.info(), &Exception::ClientsRetry),
             }
     }
 
-    /// Whether the cluster stalls after the walk, or violates an invariant, in a way that would be reported.
+    /// Whether the cluster stalls after the walk, or violates an invariant.
     pub fn confirms(&mut self, walked: &WalkedRun) -> bool {
-        match self.plan_after(walked).map(|plan| self.play_to_stall(plan).1) {
-            Some(Ending::Stalled(stall)) => stall.is_promised || self.warning.is_none(),
-            Some(Ending::Violated(_)) => true,
-            _ => false,
-        }
+        let ending = self.plan_after(walked).map(|plan| self.play_plan(&plan));
+        matches!(ending, Some(Ending::Stalled(_) | Ending::Violated(_)))
     }
 
     /// Like [`play`](Self::play), for the run that begins with a walk.
     pub fn play_after(&mut self, walked: &WalkedRun) -> Option<Failure> {
-        let ending = self.plan_after(walked).map(|plan| self.play_and_shrink(plan))?;
-        self.record(ending)
-    }
-
-    /// The same, but a stall that breaks no promise is dropped.
-    pub fn failure_after(&mut self, walked: &WalkedRun) -> Option<Failure> {
-        let ending = self.plan_after(walked).map(|plan| self.play_and_shrink(plan))?;
-        let is_warning = matches!(&ending, Ending::Stalled(stall) if !stall.is_promised);
-        if is_warning { None } else { self.record(ending) }
+        self.plan_after(walked).and_then(|plan| self.play_and_shrink(plan).into_failure())
     }
 
     fn plan_after(&mut self, WalkedRun { nodes, seed, lines, ask, is_open, keeps_down }: &WalkedRun) -> Option<Plan> {
+        self.try_asks();
         let plan = Plan::plain(self.info(), self.like.module, self.asks.get(*ask)?, *nodes);
         if !self.habits.contains_key(&(*ask, *nodes)) {
             let habit = self.sampling(|| habit(&self.like, &plan)).ok()?;

@@ -62,7 +62,8 @@ export default {
     reader: { count: 1, requests: ['recover'], excludedFaults: ['wipe'] },
     bookie: {},
   },
-  workload: { lostDisks: 1 },
+  // A ledger is recovered once, and is closed from then on.
+  workload: { lostDisks: 1, mayRefuse: ['add', 'recover'] },
   rules: {
     fence_on_read: { title: 'A recovery read also fences', default: true },
     fence_after_disk_loss: { title: 'A bookie that lost its disk starts fenced', default: true },

@@ -116,4 +116,6 @@ export default {
       return true;
     },
   },
+  // A proposer gives a command up if its messages are lost.
+  workload: { clientsRetry: true },
 };

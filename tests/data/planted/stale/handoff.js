@@ -58,5 +58,5 @@ export default {
       if (!ctx.rules.result_of_this_boot || id > 1000 * s.boots) finish(ctx, s, value, 'done');
     },
   },
-  linearizable: 'register',
+  linearizable: { model: 'register', ignore: ['move'] },
 };
