@@ -160,7 +160,8 @@ fn a_start_state_that_names_a_rule_leads_to_an_early_counterexample() {
         ("raft", "own_term_commit", "rivals"),
     ] {
         let asked = Query { protocol: protocol.to_owned(), off: vec![rule.to_owned()], ..Query::default() };
-        let mut search = Search::with(protocol::registry(), &asked).expect("the rule exists");
+        // This search has all start states from the beginning, whatever their rules.
+        let mut search = Search::replayable(protocol::registry(), &asked).expect("the rule exists");
         let is_found = (0..=SLICES_MAX).any(|_| {
             search.advance();
             search.known().found.is_some()

@@ -16,6 +16,7 @@ mod tier;
 mod claims;
 mod counterexamples;
 mod mc_raft;
+mod own_rules;
 mod queries;
 mod reductions;
 mod slow;

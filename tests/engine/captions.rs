@@ -391,3 +391,14 @@ fn two_leaders_of_one_term_are_in_the_past_tense() {
     let mut lab = played(include_str!("../../docs/counterexamples/itchain/vote_once.txt"));
     assert!(headlines(&mut *lab).iter().any(|(_, it)| it.contains("both led in term")), "{:?}", headlines(&mut *lab));
 }
+
+#[test]
+fn a_socket_that_fails_beside_a_newer_one_is_called_the_old_one() {
+    let mut lab = played(
+        "protocol pocket\nnodes A B C D\nspacing 0ms\nnetwork latency=300ms\n\
+         params request_timeout=2s handshake_timeout=3s\nat 100ms broadcast hello at A\nat 5s cut A -> B\n\
+         at 5300ms cut B -> A\nat 7s broadcast x at A\nat 16300ms heal A -> B\nat 16600ms heal B -> A\nrun 20s",
+    );
+    let all = headlines(&mut *lab);
+    assert!(all.iter().any(|(_, it)| it.starts_with("B loses the old socket to A")), "{all:#?}");
+}

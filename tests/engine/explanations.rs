@@ -5,6 +5,7 @@ use std::path::Path;
 use consensus_lab::Registry;
 use consensus_lab::lab::Lab;
 use consensus_lab::scenario::{measure, read_with};
+use consensus_lab_engine::lab::card::{CardSource, TableCard, table_card};
 use consensus_lab_engine::lab::failure_step::FailureStep;
 use consensus_lab_engine::lab::{Explanation, diagnose_with};
 use consensus_lab_plugin::{Interpreter, Loader};
@@ -364,4 +365,47 @@ fn a_plug_ins_rows_give_the_fields_and_cells_that_decide() {
             assert!(rows.contains(part), "{rule} lacks “{part}”:\n{rows}");
         }
     }
+}
+
+/// The cards of a shipped counterexample's explanation.
+fn cards(script: &str) -> Vec<TableCard> {
+    let mut lab = played(script);
+    let explanation = explain(&*lab);
+    let card = |index| table_card(&mut *lab, CardSource::Explained(&explanation, index), &[], None);
+    (0..explanation.tables.len()).map(card).collect()
+}
+
+#[test]
+fn each_of_two_leaders_of_one_term_leads_in_some_table() {
+    let mut lab = played(include_str!("../../docs/counterexamples/itchain/vote_once.txt"));
+    let mut leaders = Vec::new();
+    for table in explain(&*lab).tables {
+        lab.seek(table.frame, None).expect("the run has this frame");
+        leaders
+            .extend(lab.frame(None).rows.into_iter().filter(|row| row.cells[0].tone == "leader").map(|row| row.name));
+    }
+    assert!(["B", "C"].iter().all(|name| leaders.iter().any(|leader| leader == name)), "{leaders:?}");
+}
+
+#[test]
+fn a_table_in_which_a_node_leads_does_not_end_with_its_resignation() {
+    let script = "protocol raft\nnodes a b c\nspacing 0ms\nrules -random_timers\nseed 1\nrun 63.1s\n\
+        at 100ms drop every AppendEntriesResponse any -> a\nexpect property progress\n";
+    let text = explain(&*played(script)).tables.pop().expect("the failure has a table").text;
+    assert!(text.contains("a gives up leadership. Later, a becomes leader of term 4."), "{text}");
+}
+
+#[test]
+fn elections_that_keep_ending_in_a_tie_get_a_table_in_their_first_term() {
+    let script = "protocol raft\nnodes a b c\nspacing 0ms\nrules -random_timers\nparams stagger=0ms\nseed 1\nrun 63s\n\
+        expect property available\n";
+    let headline = &explain(&*played(script)).tables[1].headline;
+    assert!(headline.contains("refuses to vote") && headline.ends_with("in term 1"), "{headline}");
+}
+
+#[test]
+fn the_picture_of_an_election_has_no_refusal_from_an_earlier_step() {
+    let cards = cards(include_str!("../../docs/counterexamples/raft/log_term_vote.txt"));
+    let labels = Vec::from_iter(cards.iter().flat_map(|card| &card.messages).map(|message| &*message.label));
+    assert!(labels.contains(&"✓ yes") && !labels.contains(&"✕ no"), "{labels:?}");
 }

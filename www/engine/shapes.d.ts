@@ -1408,7 +1408,8 @@ export type Explanation = {
    */
   shortChain: Array<ChainEvent>;
   /**
-   * The set-up, the turning point and the failure, which is last. A very short run has fewer than three.
+   * The set-up, the turning point and the failure, which is last. A very short run has fewer than three. A rival that
+   * has lost its role by the failure gets the table of the set-up.
    */
   tables: Array<FailureTable>;
   /**
@@ -2256,6 +2257,11 @@ export type SearchQuery = {
    */
   on: Array<string>;
   /**
+   * How the user's other rules differ from the defaults, such as `-pre_vote`. These switches are not under test.
+   * A start state's own switches override them, and a script has none of them.
+   */
+  ownRules: Array<string>;
+  /**
    * The ids of the properties to check; empty for all.
    */
   properties: Array<string>;
@@ -2432,7 +2438,7 @@ export type SearchReport = {
    */
   start: StartState;
   /**
-   * Further rule switches that the search chose and the counterexample needs, such as `-redial`.
+   * Every rule that the result has switched although the query has not, such as `-redial`.
    */
   otherRules: Array<string>;
   /**

@@ -37,7 +37,9 @@ export function plainTitle({ title, parsed, rules, properties }) {
   };
   const clauses = parsed.title.map(({ text, without, property }) => {
     if (named(rules, without)) return `Without ${named(rules, without)}`;
-    return named(properties, [property]) ? `${named(properties, [property])} is violated` : text;
+    const violated = named(properties, [property]);
+    // The settings that the failure needs may follow.
+    return violated ? `${violated} is violated${text.slice(`${property} breaks`.length)}` : text;
   });
   return parsed.title.every(({ text }, at) => text === clauses[at]) ? title : clauses.join(': ');
 }

@@ -37,7 +37,7 @@ export function progressWords({ states, bytes, runs, found, report }) {
  */
 export function endingWords({ ending, found, summary, report, conclusion }, titleOf) {
   const id = found?.property;
-  const words = id ? summary.replace(id, () => `“${titleOf(id)}”`) : summary;
+  const words = id ? summary.replace(`${id} is violated`, () => `“${titleOf(id)}” is violated`) : summary;
   if (ending === 'fault') return { sign: '…', title: 'The checker has a bug', words };
   if (found) {
     const noun = id ? 'counterexample' : 'run';

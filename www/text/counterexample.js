@@ -3,15 +3,47 @@
  * docs/counterexamples.
  */
 
+import { quoted } from './about.js';
 import { count, list } from './format.js';
+
+/** A clause counts more rules than this, instead of naming them. */
+const NAMED_MAX = 3;
+const STATES = /** @type {const} */ ([
+  ['-', 'off'],
+  ['+', 'on'],
+]);
 
 /**
  * The clause that names the further causes of a counterexample; empty if it has none.
  * @param {string[]} needs - switches and settings as in a script, such as `-redial` and `spread=0s`
  */
 export function alsoNeeded(needs) {
-  const named = needs.map((need) => need.replace(/^-(.*)/, '$1 off').replace(/^\+(.*)/, '$1 on'));
-  return needs.length > 0 ? `, with ${list(named)}` : '';
+  const settings = needs.filter((need) => !/^[-+]/.test(need));
+  const isCounted = needs.length - settings.length > NAMED_MAX;
+  const switches = STATES.flatMap(([sign, state]) => {
+    const ids = idsOf(needs, sign);
+    return isCounted && ids.length > 0 ? `${count(ids.length, 'other rule')} ${state}` : ids.map((id) => `${id} ${state}`);
+  });
+  return needs.length > 0 ? `, with ${list([...switches, ...settings])}` : '';
+}
+
+/**
+ * Names every rule of some switches, as in “X” and “Y” off.
+ * @param {string[]} switches - as in a script, such as `-redial`
+ * @param {readonly {id: string, title: string}[]} rules
+ */
+export function describeSwitches(switches, rules) {
+  const titleOf = (/** @type {string} */ id) => quoted(rules.find((rule) => rule.id === id)?.title ?? id);
+  const clauses = STATES.flatMap(([sign, state]) => {
+    const ids = idsOf(switches, sign);
+    return ids.length > 0 ? `${list(ids.map(titleOf))} ${state}` : [];
+  });
+  return clauses.join(', and ');
+}
+
+/** @param {string[]} switches @param {string} sign */
+function idsOf(switches, sign) {
+  return switches.filter((word) => word.startsWith(sign)).map((word) => word.slice(1));
 }
 
 /**

@@ -41,11 +41,12 @@ export function rulesOf({ rules, presets, parsed }, enabled) {
 }
 
 /**
- * Which rules are on in the rule set that the script names, or else by default.
+ * Which rules are on in the rule set that the script names, or else by default. In a script that a search wrote, the
+ * rule set is not the user's choice, so it counts for nothing.
  * @param {Pick<Setup, 'rules' | 'presets' | 'parsed'>} setup
  */
 export function baselineOf({ rules, presets, parsed }) {
-  const preset = presets.find(({ id }) => id === parsed.ruleSet);
+  const preset = parsed.finding ? undefined : presets.find(({ id }) => id === parsed.ruleSet);
   return rules.map((rule, index) => preset?.rules.includes(index) ?? rule.default);
 }
 

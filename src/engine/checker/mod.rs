@@ -14,6 +14,7 @@ mod injector;
 mod knowledge;
 mod lanes;
 mod needed_settings;
+mod own_rules;
 mod query;
 pub(crate) mod repeats_note;
 mod report;

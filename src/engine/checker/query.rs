@@ -3,6 +3,7 @@
 use serde::Deserialize;
 
 use super::config::SearchConfig;
+use super::own_rules::other_rules;
 use super::requests::{FRESH, NODE};
 use crate::check::{BYTES_MAX, Budget, Scope};
 use crate::erased::Erased;
@@ -40,6 +41,9 @@ pub struct Query {
     pub off: Vec<String>,
     /// The ids of rules that are switched on.
     pub on: Vec<String>,
+    /// How the user's other rules differ from the defaults, such as `-pre_vote`. These switches are not under test.
+    /// A start state's own switches override them, and a script has none of them.
+    pub own_rules: Vec<String>,
     /// The ids of the properties to check; empty for all.
     pub properties: Vec<String>,
     /// Conditions to reach at the same time, written as after `expect`; empty in a search for a violation.
@@ -77,6 +81,7 @@ pub struct FrameTime {
 }
 
 /// A start state and the configuration of its searches.
+#[derive(Clone)]
 pub(super) struct Start {
     pub id: &'static str,
     pub title: &'static str,
@@ -118,8 +123,12 @@ impl Query {
         for declared in
             all.iter().filter(|declared| ["", "first", "any", declared.id].contains(&self.start_state.as_str()))
         {
-            let scenario =
+            let mut scenario =
                 read_with(registry, &format!("protocol {}\n{transport}{}\n", module.protocol, declared.script), None)?;
+            if !self.own_rules.is_empty() {
+                let declared_rules = other_rules(&Self::default(), &scenario);
+                scenario.switch_rules(&[self.own_rules.clone(), declared_rules].concat().join(" "))?;
+            }
             // Switching a rule off shows nothing if it is already off.
             let fits = self.off.iter().all(|rule| is_on(&scenario, rule));
             if fits { &mut fitting } else { &mut others }.push(self.start(scenario, declared)?);
@@ -156,6 +165,12 @@ impl Query {
             && (self.start_state == "any" || (self.start_state.is_empty() && self.steps.is_empty()))
     }
 
+    /// `off` and `on` as in a script's `rules` line.
+    pub(super) fn switches_under_test(&self) -> String {
+        let switches = self.off.iter().map(|id| format!("-{id}")).chain(self.on.iter().map(|id| format!("+{id}")));
+        Vec::from_iter(switches).join(" ")
+    }
+
     fn start(&self, mut scenario: Scenario, declared: &SearchStart) -> Result<Start, Diagnostic> {
         if let Some(id) = self.off.iter().find(|id| self.on.contains(id)) {
             return Err(Diagnostic::plain(format!("The rule “{id}” cannot be both off and on.")));
@@ -163,8 +178,7 @@ impl Query {
         if !self.off.is_empty() {
             scenario.title = format!("Without {}", self.off.join(", "));
         }
-        let switches = self.off.iter().map(|id| format!("-{id}")).chain(self.on.iter().map(|id| format!("+{id}")));
-        scenario.switch_rules(&switches.collect::<Vec<_>>().join(" "))?;
+        scenario.switch_rules(&self.switches_under_test())?;
         let default_steps = if declared.steps.is_empty() { DEFAULT_STEPS } else { declared.steps };
         // A user's script borrows the requests of the protocol's first start state, which may name other nodes.
         let info = scenario.info()?;

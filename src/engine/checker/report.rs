@@ -3,6 +3,7 @@
 
 use serde::Serialize;
 
+use super::own_rules::describe_switches;
 use super::searcher::Searcher;
 use super::status::{Ending, SearchStatus};
 use crate::check::Scope;
@@ -35,7 +36,7 @@ pub struct Report {
     pub details: Vec<String>,
     /// The state from which steps are counted.
     pub start: StartState,
-    /// Further rule switches that the search chose and the counterexample needs, such as `-redial`.
+    /// Every rule that the result has switched although the query has not, such as `-redial`.
     pub other_rules: Vec<String>,
     /// The parameters and network options that the counterexample needs, such as `spread=0s`.
     pub settings: Vec<String>,
@@ -155,6 +156,8 @@ pub(super) struct Caveats<'a> {
     pub vacuity: Option<String>,
     /// The goals that it has missed.
     pub missed: Vec<String>,
+    /// Whether a search with the user's own rules has found nothing.
+    pub is_fallback: bool,
     pub tried: FaultSet,
     pub excluded: FaultSet,
     /// Whether the counterexample is explained by rows that number all events of a timed run as steps.
@@ -186,6 +189,7 @@ impl Report {
             skipped: None,
             vacuity: searcher.vacuity(),
             missed: searcher.sample().missed,
+            is_fallback: false,
             tried: searcher.tried(),
             excluded: searcher.excluded(),
             has_timed_rows: false,
@@ -202,10 +206,13 @@ impl Report {
     /// Fills in the text.
     pub(super) fn describe(mut self, known: &SearchStatus, fix: &Fix, caveats: &Caveats<'_>) -> Self {
         let is_reach = self.bounds.as_ref().is_some_and(|bounds| !bounds.reach.is_empty());
-        let mut details = vec![self.start.describe(known.found.is_some())];
+        let mut details = Vec::new();
         if !self.other_rules.is_empty() {
-            details.push(format!("Other rules: it also needs {}.", self.other_rules.join(" ")));
+            let tried =
+                if caveats.is_fallback { " A shorter search without those switches found nothing." } else { "" };
+            details.push(format!("Other rules: the run also has {}.{tried}", self.other_rules.join(" ")));
         }
+        details.push(self.start.describe(known.found.is_some()));
         if let Some(bounds) = &self.bounds {
             details.extend(bounds.describe());
             details.push(coverage(known, known.moves - self.wide_walks.map_or(0, |wide| wide.moves)));
@@ -255,6 +262,11 @@ impl Report {
             }
             _ => summary(known, is_reach, self.bounds.as_ref().map(|bounds| bounds.nodes), caveats.has_timed_rows),
         };
+        if !self.other_rules.is_empty() && known.ending != Ending::Fault {
+            // A property's id keeps its case.
+            let result = if is_reach { self.summary.replacen('T', "t", 1) } else { self.summary };
+            self.summary = format!("{}, {result}", describe_switches(&self.other_rules));
+        }
         if !self.settings.is_empty() {
             self.summary +=
                 &format!(" It needs {}, and does not fail with the default settings.", self.settings.join(" "));

@@ -2,6 +2,9 @@
 //!
 //! The [`Systematic`] strategy can prove that a counterexample is minimal, so its own is preferred. The random ones reach
 //! further. Beside them, control runs and the progress test check that the protocol works at all.
+//!
+//! Where rules are under test and some start states have [other rules](super::own_rules), a first search keeps to the
+//! user's own. The search from all start states takes its place if it finds nothing.
 
 use std::rc::Rc;
 
@@ -11,6 +14,7 @@ use super::controls::Controls;
 use super::explorer::{Found, timed_properties};
 use super::lanes::{Claim, LaneReport};
 use super::needed_settings::{NeededSettings, with_title};
+use super::own_rules::other_rules;
 use super::query::{Query, Relevance, Start};
 use super::repeats_note::repeats_note;
 use super::report::{Caveats, Report, describe_limits};
@@ -25,10 +29,10 @@ use super::systematic::Systematic;
 use super::walks::Suspect;
 use super::{timing_note, walks};
 use crate::check::Tuning;
-use crate::collections::SortedMap;
+use crate::collections::{SortedMap, sort_by_key};
 use crate::info::ProtocolInfo;
 use crate::registry::Registry;
-use crate::scenario::Diagnostic;
+use crate::scenario::{Diagnostic, read_with};
 use crate::system_model::FaultSet;
 use crate::timed::progress::ProgressTest;
 use crate::timed::reach::{Gap, Reach};
@@ -50,6 +54,19 @@ const LANES_DELAY_US: u64 = 1_500_000;
 /// are left out where steps cost more than this, as those of a WASI program do.
 const CONTROLS_DELAY_RUNS: u64 = 100;
 const CONTROLS_STEP_COST_MAX: u64 = 100;
+/// The work after which a search with the user's own rules gives way: a few seconds, for a compiled protocol and for a
+/// plug-in.
+const OWN_RULES_US: u64 = 240 * SLICE_US_MIN;
+const PLUGIN_OWN_RULES_US: u64 = 2_000_000;
+
+/// The counterexamples that a search accepts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Aim {
+    OwnRules,
+    AnyRules,
+    /// With any rules, if all its steps are possible with the fix too.
+    Replayable,
+}
 
 /// All searches for one question.
 pub struct Search {
@@ -71,6 +88,10 @@ pub struct Search {
     spent_us: u64,
     refining_us: u64,
     needed_settings: NeededSettings,
+    /// The search from all start states, while this one keeps to the user's own rules.
+    fallback: Option<Box<Search>>,
+    /// Whether a search with the user's own rules has found nothing before this one.
+    is_fallback: bool,
     query: Query,
     seed: u64,
 }
@@ -81,20 +102,37 @@ impl Search {
     /// # Errors
     /// An unknown protocol, rule, property or kind of step, an invalid script, or a scope that is too large.
     pub fn with(registry: &Registry, query: &Query) -> Result<Self, Diagnostic> {
-        Self::start(registry, query, false)
+        let (first, later) = query.starts(registry)?;
+        let mut search = Self::start(registry, query, &first, &later, Aim::AnyRules)?;
+        let is_own = |start: &&Start| other_rules(query, &start.scenario).is_empty();
+        let mut own = Vec::from_iter([&first].into_iter().chain(&later).filter(is_own).cloned());
+        // A start state that is declared for the rule shows best what the rule is for.
+        sort_by_key(&mut own, |start| start.relevance != Relevance::Specific);
+        let is_same = own.len() > later.len() && own[0].id == first.id;
+        // Without some rules a cluster never reaches its start state.
+        if !is_same
+            && !first.config.fix.is_empty()
+            && let Some((first, later)) = own.split_first()
+            && let Ok(own) = Self::start(registry, query, first, later, Aim::OwnRules)
+        {
+            search.is_fallback = true;
+            return Ok(Self { fallback: Some(Box::new(search)), ..own });
+        }
+        Ok(search)
     }
 
     /// Like [`with`](Self::with), but accepts only a counterexample whose steps are all possible with the rules
-    /// restored too, so that its verdict can say `fixed by`. It may be longer than the shortest one.
+    /// restored too, so that its verdict can say `fixed by`. It may be longer than the shortest one. It tries all start
+    /// states from the beginning, whatever their rules.
     ///
     /// # Errors
     /// As [`with`](Self::with).
     pub fn replayable(registry: &Registry, query: &Query) -> Result<Self, Diagnostic> {
-        Self::start(registry, query, true)
+        let (first, later) = query.starts(registry)?;
+        Self::start(registry, query, &first, &later, Aim::Replayable)
     }
 
-    fn start(registry: &Registry, query: &Query, must_replay_with_fix: bool) -> Result<Self, Diagnostic> {
-        let (first, later) = query.starts(registry)?;
+    fn start(registry: &Registry, query: &Query, first: &Start, later: &[Start], aim: Aim) -> Result<Self, Diagnostic> {
         check_workload(first.scenario.info()?)?;
         let cost = step_cost(&first.scenario);
         let mut effort = Effort {
@@ -107,13 +145,16 @@ impl Search {
         let search_at = |start: &Start| {
             let mut point = StartPoint::new(&start.scenario, start.seed, &start.config)?;
             point.may_be_violated = may_begin_violated && start.id == first.id;
-            point.must_replay_with_fix = must_replay_with_fix;
+            point.must_replay_with_fix = aim == Aim::Replayable;
+            point.own_rules.clone_from(&query.own_rules);
             StartSearch::new(start, Rc::new(point), effort, !query.requests.is_empty())
         };
-        let mut searches = vec![search_at(&first)?];
+        let mut searches = vec![search_at(first)?];
         // Without some rules a cluster never reaches a later start state.
         searches.extend(later.iter().filter_map(|start| search_at(start).ok()));
-        searches[0].relevance = Relevance::General;
+        if aim != Aim::OwnRules || first.relevance == Relevance::Remote {
+            searches[0].relevance = Relevance::General;
+        }
 
         let relevant = Vec::from_iter(searches.iter().filter(|search| search.relevance != Relevance::Remote));
         let setup = Setup {
@@ -122,6 +163,7 @@ impl Search {
             config: &first.config,
             starts: relevant.iter().map(|search| (search.start.clone(), Rc::clone(&search.point))).collect(),
             specific: (0..relevant.len()).filter(|index| relevant[*index].relevance == Relevance::Specific).collect(),
+            keeps_own_rules: aim == Aim::OwnRules,
             effort,
             events: Rc::default(),
             walker: Rc::default(),
@@ -167,6 +209,8 @@ impl Search {
             spent_us: 0,
             refining_us: 0,
             needed_settings: NeededSettings::default(),
+            fallback: None,
+            is_fallback: false,
             query,
             seed: 1,
         })
@@ -178,6 +222,7 @@ impl Search {
         for searcher in self.systematic.searches.iter_mut().filter_map(|it| it.searcher.as_mut()) {
             searcher.tune(tuning);
         }
+        self.fallback.iter_mut().for_each(|fallback| fallback.tune(tuning));
     }
 
     /// Sets the seed of the random timed runs and the wide walks; the default is 1. Call it before the first `advance`.
@@ -186,6 +231,7 @@ impl Search {
         for strategy in &mut self.random {
             strategy.set_seed(seed);
         }
+        self.fallback.iter_mut().for_each(|fallback| fallback.set_seed(seed));
     }
 
     /// Lifts the default limits of a plug-in's random strategies, for a caller that has a time limit.
@@ -195,12 +241,14 @@ impl Search {
                 strategy.lift_limit(&self.query);
             }
         }
+        self.fallback.iter_mut().for_each(|fallback| fallback.use_all_time());
     }
 
     /// Leaves out the systematic strategy.
     pub fn sample_only(&mut self) {
         self.controls.take_if(|controls| controls.summary.is_none());
         self.systematic.stop();
+        self.fallback.iter_mut().for_each(|fallback| fallback.sample_only());
     }
 
     /// Whether further searches for the same query can help it as lanes, each on a core of its own.
@@ -248,7 +296,20 @@ impl Search {
         if self.sampled().is_some() {
             self.systematic.wind_down();
         }
+        self.settle_own_rules();
         self.is_over()
+    }
+
+    /// Drops the fallback once there is a result, and gives way to it once this search has had its share of work.
+    fn settle_own_rules(&mut self) {
+        let limit_us = if self.info().loaded.is_some() { PLUGIN_OWN_RULES_US } else { OWN_RULES_US };
+        if self.sampled().is_some() || self.systematic.first().has_result() {
+            self.fallback = None;
+        } else if (self.spent_us >= limit_us || self.is_over())
+            && let Some(fallback) = self.fallback.take()
+        {
+            *self = *fallback;
+        }
     }
 
     /// Whether the control runs and the progress test may begin: enough random runs have been played, or none is left.
@@ -519,12 +580,18 @@ impl Search {
         }
         if let Some(found) = self.sampled() {
             report.start = found.start.clone();
-            report.other_rules = found.altered.iter().flat_map(|cluster| cluster.switches(self.info())).collect();
+        }
+        if is_found
+            && self.query.script.trim().is_empty()
+            && let Ok(start) = read_with(search.point.scenario.registry(), &report.start.script, None)
+        {
+            report.other_rules = other_rules(&self.query, &start);
         }
         let caveats = Caveats {
             skipped: if is_found { None } else { search.skipped.as_deref() },
             vacuity: search.vacuity().or_else(|| self.gap_in_proof()),
             missed: search.searcher.as_ref().map(|searcher| searcher.sample().missed).unwrap_or_default(),
+            is_fallback: self.is_fallback,
             tried: self.tried(),
             excluded: self.info().system_model().excluded,
             has_timed_rows: (is_timed || is_walk == Some(false))

@@ -35,6 +35,8 @@ pub(super) struct StartPoint {
     pub seed: u64,
     pub timeline: Timeline<Erased>,
     pub fix: Fix,
+    /// The switches that a cluster has besides the fix, if it is generated for the same question.
+    pub own_rules: Vec<String>,
     /// The same frame with the fix applied; `None` if there is no fix.
     pub fixed: Option<Cursor<Erased>>,
     /// Whether a counterexample counts only if, with the fix, all its steps are possible and the property is checked.
@@ -61,6 +63,7 @@ impl StartPoint {
             seed,
             timeline,
             fix,
+            own_rules: Vec::new(),
             fixed: None,
             must_replay_with_fix: false,
             may_be_violated: false,
@@ -76,7 +79,7 @@ impl StartPoint {
         scenario.title.clone_from(&self.scenario.title);
         let config = SearchConfig { fix: self.fix.clone(), ..SearchConfig::default() };
         let point = Self::new(&scenario, seed.or(scenario.seed)?, &config).ok()?;
-        Some(Self { must_replay_with_fix: self.must_replay_with_fix, ..point })
+        Some(Self { must_replay_with_fix: self.must_replay_with_fix, own_rules: self.own_rules.clone(), ..point })
     }
 
     /// Plays to the same point with the fix applied.

@@ -111,6 +111,8 @@ pub(super) struct Setup<'a> {
     pub starts: Vec<(StartState, Rc<StartPoint>)>,
     /// The indices of the start states that the protocol declares for a rule under test.
     pub specific: Vec<usize>,
+    /// Whether no rule may be switched besides those of the query.
+    pub keeps_own_rules: bool,
     pub effort: Effort,
     /// The events of all random timed runs, which have one limit.
     pub events: Rc<Cell<u64>>,

@@ -192,6 +192,13 @@ impl Failure {
         if nodes.len() == 2 && self.found.property.is_some_and(is_safety) { nodes.clone() } else { Vec::new() }
     }
 
+    /// The role cells of two nodes, if the failure is that they have these roles; otherwise none.
+    pub fn rivals(&self) -> Vec<(NodeId, usize)> {
+        let role = self.column_of(CellKind::Role);
+        let cells = Vec::from_iter(self.found.cells.iter().copied().filter(|(_, column)| Some(*column) == role));
+        if cells.len() == 2 && self.found.nodes.len() == 2 { cells } else { Vec::new() }
+    }
+
     /// Whether it is a liveness failure of a WASI program. Such a run is long, and each of its steps and cells is slow.
     pub fn is_slow_wait(&self) -> bool {
         matches!(self.test, Test::Liveness(_)) && self.is_of_program()

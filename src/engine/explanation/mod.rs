@@ -94,7 +94,8 @@ pub struct Explanation {
     pub chain: Vec<ChainEvent>,
     /// About five of those events, in fewer words: the turning point, the witnesses and the faults that they need.
     pub short_chain: Vec<ChainEvent>,
-    /// The set-up, the turning point and the failure, which is last. A very short run has fewer than three.
+    /// The set-up, the turning point and the failure, which is last. A very short run has fewer than three. A rival that
+    /// has lost its role by the failure gets the table of the set-up.
     pub tables: Vec<FailureTable>,
     /// The faults that the failure needs, as sentences. Empty if that is not known.
     pub needs: String,
@@ -392,7 +393,8 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     };
     let reads = source::annotate(&mut rows.steps, &timeline, &past, &failure, &fuel).await;
     let (lines, precedence) = chain::lines(&past, &failure, &findings, &steps);
-    let outline = Outline::new(&lines, &precedence, &past.records);
+    let former_roles = outline::former_roles(&failure, &findings.witnesses, &past.records);
+    let outline = Outline::new(&lines, &precedence, &former_roles, &past.records);
     let story = scope::Story::new(&past.records, &findings, &lines, &outline);
     let nodes = story.nodes(&failure);
     let columns = story.columns(&failure, &reads, &rows);

@@ -4,11 +4,15 @@
 //! The short chain prefers, in this order: the failure, the turning point, the witnesses, the set-up and the needed
 //! faults. It leaves out causes and minor notes, except at the turning point.
 
+use std::ops::Range;
+
 use super::acts::importance_of;
+use super::failure::Failure;
 use super::record::{Kind, Record, index_of, record_at};
 use super::remarks::ends_of_fault;
 use super::select::Precedence;
 use super::statement::{Act, Difference, Line, Remark, StepFacts, Subject};
+use crate::collections::sort_by_key;
 use crate::node::NodeId;
 
 /// The number of lines that a short chain has at most, and up to which the other steps fill it.
@@ -52,15 +56,26 @@ fn is_of_node(line: &Line) -> bool {
     main_step(line).is_some_and(|step| step.node.is_some())
 }
 
+/// The frames in which a rival has had the role that it got in a witness, if it has lost that by the failure.
+pub(super) fn former_roles(failure: &Failure, witnesses: &[usize], records: &[Record]) -> Vec<Range<usize>> {
+    let former_role = |cell: (NodeId, usize)| {
+        let gained = *witnesses.iter().rfind(|index| records[**index].writes(cell))?;
+        let ends_it = |it: &&Record| it.writes(cell) || (it.node() == Some(cell.0) && it.stops_node());
+        Some(records[gained].frame..records[gained + 1..].iter().find(ends_it)?.frame)
+    };
+    failure.rivals().into_iter().filter_map(former_role).collect()
+}
+
 impl Outline {
-    pub fn new(lines: &[Line], precedence: &Precedence, records: &[Record]) -> Self {
+    pub fn new(lines: &[Line], precedence: &Precedence, former_roles: &[Range<usize>], records: &[Record]) -> Self {
         let line_of = |frame: &usize| lines.iter().position(|line| line.steps().iter().any(|it| it.frame == *frame));
         let established: Vec<usize> = precedence.established.iter().filter_map(line_of).collect();
         let others: Vec<usize> = precedence.others.iter().filter_map(line_of).collect();
         let last = lines.len() - 1;
         let turning_point = lines.iter().position(is_turning_point);
         let assertion = lines.iter().position(|line| matches!(line.subject, Subject::EarlierAssertion { .. }));
-        let tables = tables(lines, turning_point.or(assertion), &established, records);
+        let usual = tables(lines, turning_point.or(assertion), &established, records);
+        let tables = with_former_roles(usual, lines, former_roles, records);
 
         let mut short = vec![last];
         let mut add = |indices: &[usize], lines_max: usize| {
@@ -145,12 +160,34 @@ fn tables(lines: &[Line], turn: Option<usize>, established: &[usize], records: &
     let candidates = before(last);
     if let Some(turn) = turn.filter(|turn| frame(*turn) < frame(last)) {
         // Nothing sets the stage for the first step of a run.
-        let sequel = candidates.last().copied().filter(|index| frame(turn) <= 1 && frame(*index) > frame(turn));
+        let sequels = || candidates.iter().copied().filter(|index| frame(turn) <= 1 && frame(*index) > frame(turn));
+        // The first round of an exchange that repeats is easier to read than the last.
+        let repeats = |index: &usize| lines[*index].remarks.iter().any(|it| matches!(it, Remark::Repeats { .. }));
+        let sequel = sequels().find(repeats).or(sequels().next_back());
         return set_up(lines, turn, records).into_iter().chain([turn]).chain(sequel).collect();
     }
     let known = candidates.iter().rfind(|index| established.contains(index));
     let Some(&step) = known.or(candidates.last()) else { return Vec::new() };
     set_up(lines, step, records).into_iter().chain([step]).collect()
+}
+
+/// The tables, changed so that one of them shows each former role. Only the turning point's is more important.
+fn with_former_roles(tables: Vec<usize>, lines: &[Line], roles: &[Range<usize>], records: &[Record]) -> Vec<usize> {
+    let mut chosen = Vec::from_iter(tables.iter().copied().filter(|index| is_turning_point(&lines[*index])));
+    for frames in roles {
+        let shows_it = |index: &usize| frames.contains(&frame_after(&lines[*index], records));
+        if !chosen.iter().any(shows_it) {
+            chosen.extend(tables.iter().copied().chain(0..lines.len() - 1).find(shows_it));
+        }
+    }
+    for index in tables.into_iter().rev() {
+        if !chosen.contains(&index) {
+            chosen.push(index);
+        }
+    }
+    chosen.truncate(EARLIER_TABLES);
+    sort_by_key(&mut chosen, |index| *index);
+    chosen
 }
 
 /// The line that sets the stage for the one with the index `next`. That is the last to write a cell that `next`

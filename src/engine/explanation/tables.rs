@@ -1,13 +1,14 @@
-//! The tables that explain a failure. Their captions share out the lines of the chain, in order, and so claim nothing
-//! that the chain does not.
+//! The tables that explain a failure. Their captions share out the lines of the chain, in order. They add only a step
+//! that the chain omits although it undoes a change of leadership, because the caption would contradict its table.
 
 use std::ops::Range;
 
 use serde::Serialize;
 
+use super::acts::{self, Verbosity};
 use super::contrast_text::heading;
 use super::outline::{EARLIER_TABLES, Outline, frame_after, is_circumstance, main_act, main_step};
-use super::record::{Record, record_at};
+use super::record::{Kind, Record, record_at};
 use super::scope::{changed_columns, declared_columns, failure_columns};
 use super::statement::{Act, Difference, Line, Remark, Subject};
 use super::wording::Writer;
@@ -17,7 +18,7 @@ use crate::lab::words::{beginning, envelope_text};
 use crate::model::Presentation;
 use crate::node::{NodeId, Roster};
 use crate::scenario::envelope_kind;
-use crate::view::count_of;
+use crate::view::{CellKind, count_of};
 use crate::world::Action;
 
 /// A longer content of a message is abbreviated.
@@ -91,7 +92,13 @@ fn table(writer: Writer<'_>, lines: &[Line], range: Range<usize>, outline: &Outl
         line.remarks.retain(|it| !is_circumstance(it));
         writer.event(&line).text
     };
-    let mut sentences: Vec<String> = range.clone().map(text_of).collect();
+    let mut sentences = Vec::new();
+    for index in range.clone() {
+        sentences.push(text_of(index));
+        if index + 1 < range.end {
+            sentences.extend(later_roles(writer, &lines[index..range.end], event.last_frame));
+        }
+    }
     let repeat = format!("{headline}.");
     let mut remarks = lines[range.clone()].iter().flat_map(|line| &line.remarks);
     let looks_ahead = remarks.any(|it| matches!(it, Remark::Ends { .. } | Remark::Repeats { .. }));
@@ -114,6 +121,28 @@ fn table(writer: Writer<'_>, lines: &[Line], range: Range<usize>, outline: &Outl
         instead: turning_point.map(|line| writer.event(line).instead).unwrap_or_default(),
         messages: turning_point.map(|line| messages(writer, line)).unwrap_or_default(),
     }
+}
+
+/// For each node that gains or loses leadership in the first of these lines: the step that gives it the other role that
+/// it has at `frame`, if none of the lines has that step.
+fn later_roles(writer: Writer<'_>, lines: &[Line], frame: usize) -> Vec<String> {
+    let Some(role) = writer.failure.column_of(CellKind::Role) else { return Vec::new() };
+    let leads_after = |record: &Record| record.change_of(role).map(|change| change.now.tone == "leader");
+    let later_role = |own: &Record| {
+        let cell = (own.step.node?, role);
+        own.change_of(role).filter(|change| [change.was.tone, change.now.tone].contains(&"leader"))?;
+        let is_change = |it: &&Record| {
+            it.writes(cell) && it.change_of(role).is_some_and(|it| [it.was.tone, it.now.tone].contains(&"leader"))
+        };
+        let mut later_steps = lines[1..].iter().flat_map(Line::steps).map(|it| record_at(writer.records, it.frame));
+        let last = writer.records.iter().filter(|it| it.frame <= frame).rfind(is_change)?;
+        let is_omitted = !later_steps.any(|it| is_change(&it)) && leads_after(last) != leads_after(own);
+        (is_omitted && last.kind == Kind::Step && last.notes().next().is_some()).then(|| {
+            let subject = Subject::Steps(vec![acts::of_step(last, writer.failure, Verbosity::Brief)]);
+            format!("Later, {}.", headline(writer, &Line { subject, remarks: Vec::new() }))
+        })
+    };
+    lines[0].steps().iter().filter_map(|step| later_role(record_at(writer.records, step.frame))).collect()
 }
 
 /// The frame of the turning point and what is wrong there, if a line has it.

@@ -176,7 +176,7 @@ impl<'a> Search<'a> {
         self.why = Some(why);
         self.move_back(&seen, running.clone(), frames).await?;
         if !self.is_safety() {
-            return Some(());
+            return self.weaken_rivals(initial, &running, frames).await;
         }
 
         // Requests are kept until the end: without its write, any read is wrong.
@@ -216,6 +216,23 @@ impl<'a> Search<'a> {
             (0..log.len()).rev().filter(|index| self.is_open(*index)).take(ANSWERS_MAX).collect();
         open.reverse();
         self.weaken(initial, &running, &open, frames).await
+    }
+
+    /// A property with a deadline may remember a conflict between two nodes whose states no longer show it, such as two
+    /// leaders of one term. Their earlier states are then its witnesses.
+    async fn weaken_rivals(
+        &mut self,
+        initial: &Memory,
+        running: &[(NodeId, &Memory)],
+        frames: &mut Vec<usize>,
+    ) -> Option<()> {
+        let rivals = self.failure.rivals();
+        if rivals.is_empty() || self.verdict(initial, running).await? == Verdict::Same {
+            return Some(());
+        }
+        let is_of_rival = |index: &usize| matches!(self.log[*index].what, LoggedObservation::State { node, .. } if rivals.iter().any(|it| it.0 == node));
+        let states = Vec::from_iter((0..self.log.len()).filter(is_of_rival));
+        self.weaken(initial, running, &states, frames).await
     }
 
     /// Leaves out all these states, if the finding needs none. Those of a long run would use up a plug-in's calls before

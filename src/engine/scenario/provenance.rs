@@ -116,7 +116,8 @@ pub(super) fn title_clauses(title: &str, origin: Origin<'_>) -> Vec<TitleClause>
         let is_last = index + 1 == texts.len();
         let rules = text.strip_prefix("Without ").filter(|_| index == 0 && !is_last);
         // A title that the user has rewritten stays as it is.
-        let property = origin.property.filter(|id| is_last && text.strip_suffix(" breaks") == Some(id));
+        let claim = text.split(" with ").next().unwrap_or(text);
+        let property = origin.property.filter(|id| is_last && claim.strip_suffix(" breaks") == Some(id));
         clauses.push(TitleClause {
             text: (*text).to_owned(),
             without: rules.map(|ids| ids.split(", ").map(str::to_owned).collect()).unwrap_or_default(),

@@ -1,5 +1,7 @@
 /** The checker panel's form, which builds a search config for the current run. */
 
+import { describeSwitches } from '../../text/counterexample.js';
+import { rulesOff } from '../../text/enabled-rules.js';
 import { list } from '../../text/format.js';
 import { h, setText, show } from '../../view/dom.js';
 
@@ -27,6 +29,8 @@ const REACH = '?';
 const ALTERNATIVES = '*';
 /** The start option for the current frame. */
 const HERE = 'here';
+/** The form names at most this many of the run's other rules. */
+const NAMED_MAX = 3;
 
 /**
  * The data about the current run that the panel needs.
@@ -62,6 +66,21 @@ export function suspectedRules({ setup, enabled, atStart, own }) {
   return id === undefined ? [] : [id];
 }
 
+/**
+ * How the run's other rules differ from the defaults, if the search is about this run: it is the home screen's cluster,
+ * or has turned off a rule under test. A lesson that has not introduced the rule yet says nothing about it.
+ * @param {Pick<Shown, 'setup' | 'enabled' | 'own'>} shown
+ * @param {string[]} tested - the ids of the rules to search without
+ * @returns {string[]} switches as in a script, such as `-pre_vote`
+ */
+export function ownRules({ setup, enabled, own }, tested) {
+  const isAboutRun = own?.isCluster || rulesOff(setup, enabled).some(({ id }) => tested.includes(id));
+  if (!isAboutRun || tested.length === 0) return [];
+  return setup.rules.flatMap((rule, index) =>
+    enabled[index] === rule.default || tested.includes(rule.id) ? [] : `${rule.default ? '-' : '+'}${rule.id}`,
+  );
+}
+
 /** Creates the form. */
 export function createForm() {
   const rule = h('select', { id: 'checker-rule' });
@@ -93,9 +112,13 @@ export function createForm() {
     h('div', { class: 'checker-fields' }, ...fields),
   );
   const element = h('form', { class: 'checker-form' }, find, stop, without, bounds);
-  const describe = () => setText(without, withoutWords([rule, second]));
+  /** The run that the rules were chosen for. @type {Shown | null} */
+  let run = null;
+  const tested = () => [...new Set([rule.value, second.value].filter(Boolean))];
+  const describe = () => run && setText(without, withoutWords(run, tested()));
   /** @param {Shown} shown */
   const choose = (shown) => {
+    run = shown;
     [rule.value = '', second.value = ''] = suspectedRules(shown);
     describe();
   };
@@ -140,10 +163,10 @@ export function createForm() {
     choose,
     kind: () => (goal.value === ALTERNATIVES ? 'alternatives' : 'search'),
     /** @param {Shown} shown @returns {SearchQuery} */
-    asked: ({ setup, moment }) => ({
-      protocol: setup.protocol.key,
-      ...(from.value === HERE ? moment() : { startState: from.value }),
-      off: [...new Set([rule.value, second.value].filter(Boolean))],
+    asked: (shown) => ({
+      protocol: shown.setup.protocol.key,
+      ...(from.value === HERE ? shown.moment() : { startState: from.value, ownRules: ownRules(shown, tested()) }),
+      off: tested(),
       properties: ['', REACH, ALTERNATIVES].includes(goal.value) ? [] : [goal.value],
       reach: goal.value === REACH ? reach.value.split(',').flatMap((words) => words.trim() || []) : [],
       steps: scope.steps(),
@@ -152,10 +175,16 @@ export function createForm() {
   };
 }
 
-/** Says which rules the search does without. @param {HTMLSelectElement[]} selects */
-function withoutWords(selects) {
-  const titles = selects.flatMap(({ value, selectedOptions }) => (value ? `“${selectedOptions[0]?.text}”` : []));
-  return titles.length === 0 ? 'Searches with all rules on.' : `Searches without ${list([...new Set(titles)])}.`;
+/** Says which rules the search does without. @param {Shown} shown @param {string[]} tested */
+function withoutWords(shown, tested) {
+  const { rules } = shown.setup;
+  if (tested.length === 0) return 'Searches with all rules on.';
+  const titles = tested.map((id) => `“${rules.find((rule) => rule.id === id)?.title}”`);
+  const own = ownRules(shown, tested);
+  const without = `Searches without ${list(titles)}.`;
+  if (own.length === 0) return without;
+  if (own.length > NAMED_MAX) return `${without} The other rules are those of this run.`;
+  return `${without} This run also has ${describeSwitches(own, rules)}.`;
 }
 
 /** The scope controls: a preset menu, and a bound for each kind of step. */

@@ -14,6 +14,7 @@ import {
   describeAlternative,
   describeAlternatives,
 } from '../../text/checker.js';
+import { describeSwitches } from '../../text/counterexample.js';
 import { h, setText, show } from '../../view/dom.js';
 import { createSearchResult } from '../../view/failure/search-result.js';
 import { renderChainOf } from './checker-chain.js';
@@ -145,6 +146,7 @@ export function createChecker(options) {
 function createResult(host, search) {
   const view = createSearchResult(h('h2'), { openSign: '… ', isUnfolded: true });
   const [schedule, othersText] = [h('div', {}), h('span', {})];
+  const otherRules = h('p', { class: 'checker-other-rules' });
   const titleOf = (/** @type {string | null} */ id) =>
     search.setup.properties.find((one) => one.id === id)?.title ?? id ?? '';
   const cards = search.setup.rules.filter((rule) => search.rules.includes(rule.id));
@@ -160,11 +162,14 @@ function createResult(host, search) {
   );
   /** Updated separately, because the same schedule may be proved minimal later. @type {SearchStatus} */
   let latest;
-  host.replaceChildren(view.heading, schedule, view.body, purpose, others);
+  host.replaceChildren(view.heading, otherRules, schedule, view.body, purpose, others);
   return (known) => {
     latest = known;
     const { sign, title, words } = endingWords(known, titleOf);
     view.show({ kind: KINDS[sign], title, text: words, details: [effortWords(known)] });
+    const switches = describeSwitches(known.report.otherRules, search.setup.rules);
+    setText(otherRules, switches && `This run differs from your rules: it also has ${switches}.`);
+    show(otherRules, switches !== '');
     show(purpose, !known.found && cards.length > 0);
     if (known.found && known.found.script !== drawn) {
       schedule.replaceChildren(...renderSchedule(known.found, search, () => latest));
@@ -177,6 +182,7 @@ function createResult(host, search) {
     hasOutcome = true;
     // The form may fill the drawer.
     (schedule.firstElementChild ?? view.heading).scrollIntoView({ block: 'nearest' });
+    otherRules.scrollIntoView({ block: 'nearest' });
   };
 }
 

@@ -5,7 +5,7 @@ import { EngineError } from '../../engine/engine-error.js';
 import { sendCommand } from '../../view/guide.js';
 
 /** @typedef {import('../../run/saved/journal.js').JournalledLab} Lab */
-/** @typedef {'real' | 'no-workers' | 'compiling' | 'continued'} Mode */
+/** @typedef {'real' | 'no-workers' | 'compiling' | 'continued' | 'branch'} Mode */
 
 /** The cluster is stopped here, before its recording is full. That takes Raft about half an hour. */
 const FRAMES_MAX = 18_000;
@@ -43,7 +43,10 @@ export class HomeCluster {
 
   /** Real workers cannot take up a run again, so one that was stopped or reloaded is `continued`. @returns {Mode} */
   get mode() {
-    return this.#mode === 'real' && this.lab && !this.lab.realTime?.isRunning ? 'continued' : this.#mode;
+    const { lab } = this;
+    if (this.#mode !== 'real' || !lab) return this.#mode;
+    if (!lab.realTime?.isRunning) return 'continued';
+    return lab.realTime.presentMs(lab.status()) === undefined ? 'branch' : 'real';
   }
 
   get lab() {

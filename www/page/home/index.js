@@ -20,6 +20,7 @@ const LEADS = {
   'no-workers': 'Web Workers did not start, so the nodes are simulated.',
   compiling: 'The nodes are simulated until their module is compiled.',
   continued: 'Your cluster continues in the simulator.',
+  branch: 'This branch is simulated. The main one goes on in Web Workers.',
   over: 'This cluster has stopped. Its tables remain.',
 };
 

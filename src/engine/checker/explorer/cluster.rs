@@ -7,7 +7,6 @@ use consensus_lab_api::loaded::WorkloadVariant;
 
 use super::super::start_point::StartPoint;
 use crate::info::ProtocolInfo;
-use crate::module::Module;
 use crate::network::SimRng;
 use crate::node::{read_duration_ms, write_duration_ms};
 use crate::scenario::Fix;
@@ -135,7 +134,7 @@ impl Cluster {
     }
 
     /// `-rule` or `+rule` for each of [`switched`](Self::switched).
-    pub fn switches(&self, info: &ProtocolInfo) -> Vec<String> {
+    fn switches(&self, info: &ProtocolInfo) -> Vec<String> {
         let rules = self.switched.iter().map(|index| &info.rules[*index]);
         rules.map(|rule| format!("{}{}", if rule.default { '-' } else { '+' }, rule.id)).collect()
     }
@@ -143,18 +142,18 @@ impl Cluster {
     /// Starts it with the protocol and the fix of another start state; `None` if it cannot be played.
     pub fn start(&self, like: &StartPoint) -> Option<Rc<StartPoint>> {
         let info = like.scenario.info().ok()?;
-        let point = like.at_end_of(&self.script(like.scenario.module, info, &like.fix), Some(self.seed))?;
+        let point = like.at_end_of(&self.script(like, info), Some(self.seed))?;
         let policy = FaultPolicy::of_variant(info, self.variant.as_ref().and_then(|variant| variant.faults.as_deref()));
         Some(Rc::new(StartPoint { policy, ..point }))
     }
 
     /// The script that starts all nodes, without the fix.
-    fn script(&self, module: &Module, info: &ProtocolInfo, fix: &Fix) -> String {
+    fn script(&self, like: &StartPoint, info: &ProtocolInfo) -> String {
         let nodes = node_names(self.nodes + 1)[usize::from(self.skips_first_name)..][..self.nodes].join(" ");
-        let mut rules = self.switches(info);
-        rules.extend(fix.switches().map(|(id, is_on)| format!("{}{id}", if is_on { '-' } else { '+' })));
+        let mut rules = [like.own_rules.clone(), self.switches(info)].concat();
+        rules.extend(like.fix.switches().map(|(id, is_on)| format!("{}{id}", if is_on { '-' } else { '+' })));
         let [spacing, run] = [1, self.nodes as u64 - 1].map(|count| write_duration_ms(count * self.spacing_ms));
         let start = [("nodes", &*nodes), ("spacing", &spacing), ("params", &self.params), ("rules", &rules.join(" "))];
-        head("", module, &start) + &line("network", &self.network) + &line("run", &run)
+        head("", like.scenario.module, &start) + &line("network", &self.network) + &line("run", &run)
     }
 }

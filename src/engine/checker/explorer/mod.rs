@@ -106,6 +106,7 @@ struct Explorer {
     properties: Vec<&'static str>,
     has_fix: bool,
     may_generate: bool,
+    keeps_own_rules: bool,
     /// The indices of the start states that the protocol declares for a rule under test.
     specific: Vec<usize>,
     /// Runs that violate nothing, but take another course with the fix.
@@ -253,6 +254,7 @@ impl Explorer {
             properties,
             has_fix,
             may_generate: query.is_start_free(),
+            keeps_own_rules: setup.keeps_own_rules,
             specific: setup.specific.clone(),
             corpus: Vec::new(),
             slices: 0,
@@ -403,6 +405,9 @@ impl Explorer {
             let index = rng.between(0, self.corpus.len() as u64 - 1) as usize;
             let makes_room = self.corpus.len() == CORPUS_MAX && chance(rng, 20);
             run = if makes_room { self.corpus.swap_remove(index) } else { self.corpus[index].clone() };
+        } else if let Some(index) = self.specific.first().filter(|_| self.runs == 1) {
+            // That start state may fail without any further fault.
+            run.start = *index;
         } else if !self.may_generate || self.runs == 1 {
             run.cluster = self.may_generate.then(|| Cluster::plain(info));
             run.is_supported = true;
@@ -418,7 +423,7 @@ impl Explorer {
         } else {
             run.cluster = Some(Cluster::any(info, &self.starts[0].1.policy, rng));
         }
-        if let (Some(cluster), true) = (&mut run.cluster, may_switch && chance(rng, 75)) {
+        if let (Some(cluster), true) = (&mut run.cluster, may_switch && !self.keeps_own_rules && chance(rng, 75)) {
             cluster.switch_other_rules(info, &self.starts[0].1.fix, rng);
             run.is_supported = false;
         }

@@ -120,6 +120,8 @@ fn plan_at(lab: &mut dyn Lab, request: &CardRequest, frame: &Frame) -> CardPlan 
         caption.messages.retain(|(message, _)| request.message_ids.contains(&(message.id as usize)));
     } else if caption.messages.is_empty() && !request.is_written() {
         messages = recent_messages(lab, frame);
+        // An older message, such as a refused vote that is still on its way, would be taken for the cause of the step.
+        messages.retain(|(it, _)| !request.is_explained || it.fate == "lost" || it.sent_frame == frame.frame);
     }
     let is_first = frame.rows.iter().all(|row| row.status_was == "absent");
     let cuts = sides::cuts(lab, frame);

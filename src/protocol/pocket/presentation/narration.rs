@@ -9,7 +9,7 @@ use crate::net::note::{BroadcastNote, NetNote};
 use crate::node::{Importance, NodeId, Roster};
 use crate::request::Order;
 use crate::socket::note::SocketNote;
-use crate::socket::{CloseCause, Fault};
+use crate::socket::{CloseCause, Fault, Kind, SocketId};
 use crate::view::{Missed, Phrase, RequestInfo, ToArg, count_of, say};
 use crate::wire::domain_message::BroadcastId;
 
@@ -78,7 +78,8 @@ pub fn importance_as_transport(note: &NetNote) -> Importance {
     }
 }
 
-/// Like [`narrate`], given the module after the step. A peer that closes one of two sockets is still connected.
+/// Like [`narrate`], given the module after the step. A peer that closes one of two sockets is still connected,
+/// and a socket that fails beside a newer one is not the one that the table shows.
 pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase {
     let is_connected = |peer| net.is_some_and(|net| net.open_peers().any(|other| other == peer));
     match note {
@@ -86,6 +87,13 @@ pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase 
             if is_connected(*peer) =>
         {
             say("@ ~drop a spare socket to $0: the peer ^have closed it", &[peer]).aside().at_most(Importance::Detail)
+        }
+        NetNote::Socket { id, peer, note: SocketNote::Fails(error) }
+            if !is_failed_dial(error) && net.is_some_and(|net| has_newer_socket(net, *id, *peer)) =>
+        {
+            let mut phrase = narrate(note, roster);
+            phrase.template = "@ ~lose the old socket to $0: $1";
+            phrase.plainly("@ ~lose the old socket to $0: a newer one ^replace it")
         }
         NetNote::Broadcast(about) => {
             let mut phrase = narrate(note, roster);
@@ -109,6 +117,16 @@ pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase 
         }
         _ => narrate(note, roster),
     }
+}
+
+fn is_failed_dial(error: &SocketError) -> bool {
+    matches!(error, SocketError::UnexpectedSocketError(StreamError::DialRefused | StreamError::DialTimedOut))
+}
+
+/// Whether a later socket has reached the peer. One that is only being dialled may never do so.
+fn has_newer_socket(net: &Net, id: SocketId, peer: NodeId) -> bool {
+    let mut newer = net.sockets().filter(|pooled| pooled.socket.peer() == peer && pooled.socket.id() > id);
+    newer.any(|pooled| pooled.is_open() || pooled.socket.kind() == Kind::Inbound)
 }
 
 /// The phrase for a note of the network module.

@@ -66,6 +66,51 @@ impl Describe for NullSink {
                 steps: &[],
                 window_ms: 200,
             },
+            SearchStart {
+                id: "eight",
+                title: "a broadcast to eight nodes, of which the tree misses two",
+                script: "nodes a b c d e f g h\nspacing 0ms\nrules +clean_up\nat 100ms broadcast news at a\nrun 100ms",
+                asks: &["broadcast more"],
+                steps: &[],
+                window_ms: 200,
+            },
+            SearchStart {
+                id: "outage",
+                title: "a broadcast by a node that was cut off",
+                script: "nodes a b c\nspacing 0ms\nrules +offer_again\n\
+                         at 1s cut a\nat 2s broadcast news at a\nat 5s heal a\nrun 5s",
+                asks: &["broadcast more"],
+                steps: &[],
+                window_ms: 200,
+            },
+            SearchStart {
+                id: "credit",
+                title: "a writer whose credit is lost",
+                script: "nodes a b\nspacing 0ms\nrules +probe_silence\n\
+                         at 0ms drop next CREDIT b -> a\nat 100ms broadcast news at a\nrun 100ms",
+                asks: &["broadcast more"],
+                steps: &[],
+                window_ms: 200,
+            },
+            SearchStart {
+                id: "garbled",
+                title: "a broadcast whose chunk cannot be decoded",
+                script: "nodes a b\nspacing 0ms\nrules +keep_open -clean_up\n\
+                         at 100ms fail decode with a at b\nat 1s broadcast news at a\n\
+                         at 1300ms broadcast more at a\nrun 1300ms",
+                asks: &["broadcast more"],
+                steps: &[],
+                window_ms: 200,
+            },
+            SearchStart {
+                id: "subtree",
+                title: "a broadcast along a tree whose inner node is down",
+                script: "nodes a b c d\nspacing 0ms\nrules +resend_unacked -redundancy -clean_up\n\
+                         at 50ms crash c\nat 100ms broadcast news at a\nrun 100ms",
+                asks: &["broadcast more"],
+                steps: &[],
+                window_ms: 200,
+            },
         ],
         workload: workload::WORKLOAD,
         messages: &Messages,

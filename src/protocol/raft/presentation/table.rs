@@ -303,9 +303,29 @@ pub static SEARCH_STARTS: &[SearchStart] = &[
     SearchStart {
         id: "early",
         title: "a fresh cluster with the rules of step B14",
-        script: "nodes a b c\nspacing 0ms\nrules ladder B14 +candidate_steps_down +leader_steps_down\nrun 0ms",
+        script: "nodes a b c\nspacing 0ms\nrules ladder B14 +candidate_steps_down\nrun 0ms",
         asks: &["write x=1", "write x=2"],
         steps: &[("timers", 2), ("requests", 2)],
+        window_ms: 0,
+    },
+    // With CheckQuorum, the old leader would step down before it returns.
+    SearchStart {
+        id: "returns",
+        title: "an old leader that returns with writes that only it has",
+        script: "nodes a b c\nspacing 0ms\nrules +leader_steps_down -check_quorum\n\
+                 at 0ms force no_leader at a\nat 1s cut a\nat 2s write x=1 to a\nat 2s write y=1 to a\n\
+                 at 12s heal a\nrun 12s",
+        asks: &["write x=2"],
+        steps: &[("timers", 1), ("requests", 1)],
+        window_ms: 0,
+    },
+    // By default, timeouts that are not randomized still differ by `stagger`, which hides what the rule is for.
+    SearchStart {
+        id: "equal",
+        title: "a fresh cluster whose nodes have equal timeouts",
+        script: "nodes a b c\nspacing 0ms\nrules +random_timers\nparams stagger=0ms\nrun 0ms",
+        asks: &["write x=1"],
+        steps: &[("timers", 2)],
         window_ms: 0,
     },
 ];

@@ -193,6 +193,30 @@ pub static SEARCH_STARTS: &[SearchStart] = &[
         steps: &[],
         window_ms: 200,
     },
+    SearchStart {
+        id: "failover",
+        title: "a network whose host has just crashed",
+        script: "nodes b c d e\nrules +take_over\nat 3s crash b\nrun 3s",
+        asks: &["set a 1"],
+        steps: &[],
+        window_ms: 200,
+    },
+    SearchStart {
+        id: "newcomer",
+        title: "a newcomer that ranks higher than the host",
+        script: "nodes b c d\nrules +yield_to_newcomer\nat 3s spawn a through b\nrun 3s",
+        asks: &["set a 1"],
+        steps: &[],
+        window_ms: 200,
+    },
+    SearchStart {
+        id: "healed",
+        title: "a partition that has just healed",
+        script: "nodes b c d\nrules +redial\nat 3s partition b | c d\nat 10s merge\nrun 10s",
+        asks: &["set a 1"],
+        steps: &[],
+        window_ms: 200,
+    },
 ];
 
 /// Facts for knowledge queries, which ask whether a node can know them.
