@@ -298,7 +298,10 @@ export class ConsensusLab extends withProperties(Base) {
 
   /** The `script` property, or else the inline script. */
   #text() {
-    return this.#script ?? this.querySelector('script[type="text/consensus-lab"], .lab-script')?.textContent ?? null;
+    const child = this.querySelector('script[type="text/consensus-lab"], .lab-script');
+    // Line 1 is the one after the start tag. For a `<pre>`, the HTML parser sees to that.
+    const inline = child?.localName === 'script' ? child.textContent?.replace(/^\n/, '') : child?.textContent;
+    return this.#script ?? inline ?? null;
   }
 
   /**

@@ -81,9 +81,9 @@ impl Context {
         scenario::diagnose_with(&self.registry, script, transport)
     }
 
-    /// Refuses the script of a search if a line cannot mean what it says. The search reports any other error.
+    /// Refuses the script of a search or an export if a line cannot mean what it says. The caller reports any other error.
     pub fn check_lines(&self, script: &str) -> Result<(), Diagnostic> {
-        if is_stored(script) || self.read(script, None).is_err() {
+        if scenario::is_stored(script) || self.read(script, None).is_err() {
             return Ok(());
         }
         scenario::read_checked(&self.registry, script, None).map(drop)
@@ -100,7 +100,7 @@ impl Context {
     /// applies if the script has none.
     pub fn findings(&self, script: &str, seed: u64) -> Vec<Diagnostic> {
         let mut found = self.findings_as_written(script, seed);
-        if is_stored(script) {
+        if scenario::is_stored(script) {
             as_notices(&mut found);
         }
         found
@@ -133,11 +133,6 @@ pub fn add_findings_of_run(scenario: &Scenario, script: &str, seed: u64, found: 
     found.append(&mut unmatched);
     found.append(&mut lab::misplaced_tables(scenario, seed));
     found.sort_by_key(|finding| finding.line);
-}
-
-/// Whether the lab has written the script itself, as a saved failure or a recording.
-pub fn is_stored(script: &str) -> bool {
-    scenario::provenance::is_found(&scenario::restore_failure(script)) || scenario::is_recording(script)
 }
 
 /// Stored data still opens, so what would be an error in a script is a warning there.

@@ -155,7 +155,11 @@ pub fn decode(bytes: &[u8]) -> Result<String, Diagnostic> {
     let (text, encoding, has_errors) = encoding_rs::UTF_8.decode(bytes);
     if has_errors {
         let valid = text.split(char::REPLACEMENT_CHARACTER).next().unwrap_or_default();
-        return Err(error_after(valid, format!("This is not valid {}: save the file as UTF-8 text.", encoding.name())));
+        let message = format!(
+            "This is not valid {}. The file is either binary, such as an image or an archive, or text in another encoding.",
+            encoding.name()
+        );
+        return Err(error_after(valid, message));
     }
     Ok(text.into_owned())
 }

@@ -249,7 +249,7 @@ fn check_one(
     supervisor: &Supervisor,
 ) -> Result<Checked, Diagnostic> {
     let (scenario, config) = cx.read_asked(text, &Budget::ALL.map(Budget::word))?;
-    cx.check_lines(text)?;
+    cx.check_lines(&consensus_lab_engine::scenario::without_check_lines(text))?;
     let nothing = "The script has no “check” line. Add one like: check property ID timers 3";
     let lines = config.ok_or_else(|| Diagnostic::plain(nothing))?;
     let mut session = Session::check(&scenario, scenario.seed.unwrap_or(SEED), lines)?;

@@ -8,7 +8,7 @@ pub use consensus_lab_host::to_json;
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde::Serialize;
 
-use super::context::{add_findings_of_run, as_notices, is_stored};
+use super::context::{add_findings_of_run, as_notices};
 use super::files::as_script;
 use super::output::{fitted, one_line, write_styled};
 use super::render::switched;
@@ -21,7 +21,7 @@ use consensus_lab_api::view::Outcome;
 use consensus_lab_engine::lab::{Explanation, swarm};
 use consensus_lab_engine::lab::{check_stories, written_tables};
 use consensus_lab_engine::scenario::{
-    Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, restore_failure,
+    Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, is_stored, measure_fully, play, restore_failure,
     saved_failure, without_impossible_actions,
 };
 
@@ -100,6 +100,9 @@ pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
                 if summary.differs {
                     report.done = Status::Failed;
                     measured.message = "the replay differs from the saved run".to_owned();
+                } else if summary.is_unverified {
+                    report.done = Status::Failed;
+                    measured.message = "the replay could not be verified".to_owned();
                 }
             }
             Report { saved: Some(summary), ..report }

@@ -79,6 +79,9 @@ pub struct Replayed {
 pub struct Summary {
     /// Whether the replay differs from what was saved.
     pub differs: bool,
+    /// Whether a branch could not be compared with the saved one.
+    #[serde(skip)]
+    pub is_unverified: bool,
     branch: usize,
     frame: usize,
     time_ms: u64,
@@ -195,6 +198,7 @@ impl SavedRun {
             restore_script_with(&cx.registry, &self.script, self.settings.as_deref(), self.seed.parse().ok())?;
         let mut warnings = restored.warnings;
         let mut differs = false;
+        let mut is_unverified = false;
         let mut lab = cx.open(&restored.script, Some(&self.seed))?;
         let lab = lab.as_mut();
         for (done, action) in self.actions.iter().enumerate() {
@@ -217,7 +221,10 @@ impl SavedRun {
                     differs = true;
                     warnings.push(self.describe_difference(id, range));
                 }
-                Err(error) => warnings.push(format!("Branch {id} cannot be compared with the saved one. {error}")),
+                Err(error) => {
+                    is_unverified = true;
+                    warnings.push(format!("Branch {id} cannot be compared with the saved one. {error}"));
+                }
             }
         }
         lab.seek(self.frame, Some(if self.branch < count { self.branch } else { 0 }))?;
@@ -225,6 +232,7 @@ impl SavedRun {
         let branches = status.branches.into_iter().filter(|branch| !self.removed.contains(&branch.id));
         let summary = Summary {
             differs,
+            is_unverified,
             branch: status.branch,
             frame: status.frame,
             time_ms: status.time_ms as u64,

@@ -38,7 +38,10 @@ pub fn write_itf(
     let file = OutputFile::claim(itf, OutputKind::Itf, &[path.to_owned()])?;
     let text = read_text(path).map_err(|error| refused(path, &error))?;
     let script = match saved_run::parse(&text) {
-        None => saved_run::exported_script(cx, &text).map_or_else(|| as_script(&text), Ok),
+        None => match saved_run::exported_script(cx, &text) {
+            Some(script) => Ok(script),
+            None => as_script(&text).and_then(|script| cx.check_lines(&script).map(|()| script)),
+        },
         Some(saved) => match saved.and_then(|saved| saved.replay(cx)) {
             Ok(replayed) => {
                 for warning in &replayed.warnings {

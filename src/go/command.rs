@@ -107,7 +107,7 @@ impl Go {
         } else {
             let built = toolchain.build(self, false)?;
             let scope = Scope::of_raft(&built, self.part, self.is_harsh, &mut report.skipped)?;
-            let service = if built.has_service { self.service(&toolchain, report) } else { None };
+            let service = if built.has_service { self.service(&toolchain, scope, report)? } else { None };
             labs.push((built, scope));
             labs.extend(service);
         }
@@ -136,22 +136,29 @@ impl Go {
         Ok(labs.into_iter().map(assignment).collect())
     }
 
-    /// The key/value lab beside a Raft that is checked. Whatever keeps it from being checked is no error.
-    fn service(&self, toolchain: &Toolchain, report: &mut Report) -> Option<(Built, Scope)> {
+    /// The key/value lab beside a Raft that is checked, unless it is left out or seems unimplemented.
+    ///
+    /// # Errors
+    /// It cannot be built. To skip it would give a pass to code that nobody has checked.
+    fn service(
+        &self,
+        toolchain: &Toolchain,
+        raft: Scope,
+        report: &mut Report,
+    ) -> Result<Option<(Built, Scope)>, String> {
         if let Some(part) = self.part {
             report.skipped.push(Skipped::part(Part::Kv, format!("left out by --part {}", part.word())));
-            return None;
+            return Ok(None);
         }
-        let Ok(built) = toolchain.build(self, true) else {
-            report.skipped.push(Skipped::part(Part::Kv, "the lab cannot compile or follow it, and --part kv says why"));
-            return None;
-        };
+        let built = toolchain.build(self, true).map_err(|why| {
+            format!("{}\nNothing was checked. --part {} checks Raft without the service.", why.trim_end(), raft.part.word())
+        })?;
         if let Some(why) = built.missing.get(&Part::Kv) {
             report.unimplemented.insert(Part::Kv, why.clone());
             report.skipped.push(Skipped::part(Part::Kv, why));
-            return None;
+            return Ok(None);
         }
         let scope = Scope::of_service(&built, None, self.is_harsh, &mut report.skipped);
-        Some((built, scope))
+        Ok(Some((built, scope)))
     }
 }

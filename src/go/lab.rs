@@ -139,9 +139,6 @@ impl<'a> Lab<'a> {
             }
         }
         let is_unchecked = !has_failures && totals.runs == totals.undecided_runs && !is_stopped();
-        if !has_failures && !is_unchecked && limited.is_none() {
-            report.warnings.extend(pace::warnings(stage));
-        }
         let runs = totals.runs;
         report.add_search(self.assignment, totals);
         match limited {
@@ -150,7 +147,8 @@ impl<'a> Lab<'a> {
                 Err(limit_error(&failure, &folder, &report.warnings))
             }
             None if is_unchecked => Err(unchecked_error(runs, stage.scope)),
-            None => Ok(()),
+            None if has_failures => Ok(()),
+            None => pace::check(stage, report),
         }
     }
 

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use clap::builder::PossibleValuesParser;
 use consensus_lab_host::args::{DEFAULT_SEED, duration_ms, seed};
 
+use crate::pace;
 use crate::scope::Part;
 
 const FIELDS: [&str; 7] = ["currentTerm", "votedFor", "role", "log", "commitIndex", "lastIncludedIndex", "matchIndex"];
@@ -16,7 +17,7 @@ pub const RAFT_CHECKS: [&str; 7] =
 const SERVICE_CHECKS: [&str; 5] = ["linearizable", "answered", "compacted", "service_runs", "no_mutual_wait"];
 
 pub fn checks() -> impl Iterator<Item = &'static str> {
-    RAFT_CHECKS.into_iter().chain(SERVICE_CHECKS)
+    RAFT_CHECKS.into_iter().chain(SERVICE_CHECKS).chain([pace::RPC_COUNT, pace::SPEED])
 }
 
 /// Find bugs in your Go Raft and key/value service for the labs of MIT 6.5840 (6.824), without editing them

@@ -9,6 +9,7 @@ use serde::Serialize;
 use crate::finding::Finding;
 use crate::lab::Assignment;
 use crate::options::{RAFT_CHECKS, checks};
+use crate::pace::Excess;
 use crate::saved::{Outcome, Retried};
 use crate::scope::{Part, Scope, Skipped};
 use crate::toolchain::Built;
@@ -38,6 +39,8 @@ pub struct Report {
     pub saved: Vec<Retried>,
     pub warnings: Vec<String>,
     pub failures: Vec<Finding>,
+    /// These fail the code too, but have no run to show.
+    pub exceeded_limits: Vec<Excess>,
     #[serde(skip)]
     keeps_going: bool,
 }
@@ -77,6 +80,7 @@ impl Report {
             saved: Vec::new(),
             warnings: Vec::new(),
             failures: Vec::new(),
+            exceeded_limits: Vec::new(),
             keeps_going: options.keeps_going,
         }
     }
@@ -152,7 +156,7 @@ impl Report {
     }
 
     pub fn verdict(&self) -> Verdict {
-        match (self.failures.is_empty(), self.is_interrupted) {
+        match (self.failures.is_empty() && self.exceeded_limits.is_empty(), self.is_interrupted) {
             (false, _) => Verdict::Failed,
             (true, true) => Verdict::Interrupted,
             (true, false) => Verdict::Passed,
@@ -162,6 +166,9 @@ impl Report {
     pub fn write(&self, environment: &Environment<'_>, out: &mut dyn Write) -> io::Result<()> {
         for warning in &self.warnings {
             writeln!(out, "warning: {warning}")?;
+        }
+        for Excess { check, message } in &self.exceeded_limits {
+            writeln!(out, "FAILED: {message}. --skip {check} leaves this check out.\n")?;
         }
         for finding in &self.failures {
             finding.write(environment, out)?;
@@ -184,7 +191,11 @@ impl Report {
 
     fn write_totals(&self, out: &mut dyn Write) -> io::Result<()> {
         let Totals { runs, simulated_ms, elections, hints, .. } = &self.totals;
-        let start = if self.is_interrupted { "Stopped after" } else { "No failure in" };
+        let start = match self.verdict() {
+            _ if self.is_interrupted => "Stopped after",
+            Verdict::Failed => "No other failure in",
+            _ => "No failure in",
+        };
         let shares: Vec<String> = self.searches.iter().map(|it| format!("{} of {}", it.runs, it.package)).collect();
         let shares = if shares.len() > 1 { format!(" ({})", shares.join(", ")) } else { String::new() };
         writeln!(

@@ -71,7 +71,10 @@ impl Scope {
         all.iter().filter(|part| **part <= self.part).map(|part| part.word()).collect()
     }
 
-    /// The scope for Raft alone. Without a part that is asked for, it ends before the first that cannot be checked.
+    /// The scope for Raft alone. Without a part that is asked for, it ends before the first that seems unimplemented.
+    ///
+    /// # Errors
+    /// The lab cannot follow a part that is asked for, or that seems implemented.
     pub fn of_raft(
         built: &Built,
         asked: Option<Part>,
@@ -79,15 +82,14 @@ impl Scope {
         skipped: &mut Vec<Skipped>,
     ) -> Result<Self, String> {
         if let Some(why) = &built.unsupported.persistence
-            && asked >= Some(Part::Persistence)
+            && asked.map_or(!built.missing.contains_key(&Part::Log), |asked| asked >= Part::Persistence)
         {
             return Err(format!("The lab cannot check persistence: {why}. --part log checks the rest."));
         }
         let mut part = Part::Elections;
         let mut gap: Option<Part> = None;
         for next in Part::OF_RAFT.into_iter().skip(1) {
-            let unsupported = built.unsupported.persistence.as_ref().filter(|_| next == Part::Persistence);
-            let why = match (asked, gap, unsupported.or(built.missing.get(&next))) {
+            let why = match (asked, gap, built.missing.get(&next)) {
                 (Some(asked), ..) if next <= asked => None,
                 (Some(asked), ..) => Some(format!("left out by --part {}", asked.word())),
                 (None, Some(gap), _) => Some(format!("it needs {}", gap.word())),

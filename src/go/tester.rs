@@ -20,7 +20,7 @@ const RETRY_MS: u64 = 3_000;
 const RECOVERY_MS_MAX: u64 = 45_000;
 /// Commands start here, so that none looks like an index or a term.
 const FIRST_COMMAND: u64 = 101;
-/// A follower that catches up by one entry for each heartbeat is still in time.
+/// A follower that catches up by one entry for each heartbeat needs about half of the time that it has.
 const COMMANDS_MAX: u64 = 45;
 
 /// A plan that was carried out.

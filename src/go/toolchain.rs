@@ -67,6 +67,8 @@ pub struct Built {
     pub has_service: bool,
     /// Whether that year's tester fails a server that applies an index again, in its tests of snapshots.
     pub rejects_repeats: bool,
+    /// Whether the package has tests, but not TestCount or, for the service, TestSpeed.
+    pub lacks_pace_test: bool,
     /// `None` unless this is the build of a service.
     pub service: Option<Service>,
 }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::error::{FormError, HISTORY_BYTES_MAX, shown};
-use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, STAMP_FIELDS, Stamp, Value, entries, unfinished_line};
+use super::jepsen::{Entry, EntryKind, FUNCTIONS, NEMESIS, NIL, STAMP_FIELDS, Skipped, Stamp, Value, entries, unfinished_line};
 
 /// A client history that was read from a file.
 #[derive(Clone, Debug)]
@@ -109,10 +109,14 @@ impl History {
         if text.len() > HISTORY_BYTES_MAX {
             return Err(FormError::TooLong);
         }
-        let mut entries = entries(text)?;
-        let mut history = Self::of_entries(&entries)?;
+        let mut skipped = Vec::new();
+        let mut entries = entries(text, &mut skipped)?;
+        let mut history = Self::of_entries(&entries).map_err(|error| at_skipped_line(error, &entries, &skipped))?;
         let is_open = history.calls.iter().any(|call| call.completed.is_none());
         history.cut_line = unfinished_line(text, &entries).filter(|_| is_open);
+        // The last line has its own treatment.
+        skipped.pop_if(|it| Some(it.line) == history.cut_line);
+        history.check_open_calls(&skipped)?;
         let mut events = history.events.iter();
         entries.retain(|_| events.next().is_some_and(|event| event.call.is_ok()));
         history.warnings.extend(missing_values(&entries)?);
@@ -120,6 +124,21 @@ impl History {
             history.disorder = Some(Disorder { example, sorted: Self::sorted_by(entries, field).map(Box::new) });
         }
         Ok(history)
+    }
+
+    /// An operation without a completion may have any result. So one whose completion is damaged would hide a violation.
+    fn check_open_calls(&self, skipped: &[Skipped<'_>]) -> Result<(), FormError> {
+        let open = self.calls.iter().filter(|call| call.completed.is_none());
+        let open: BTreeMap<&str, usize> = open.map(|call| (&*call.process, self.events[call.invoked].line)).collect();
+        for damaged in skipped {
+            if let Some(invoked) = damaged.process().and_then(|process| open.get(process))
+                && *invoked < damaged.line
+            {
+                let why = format!("this looks like the completion of line {invoked}, but it is not a valid operation");
+                return Err(FormError::invalid(damaged.line, why));
+            }
+        }
+        Ok(())
     }
 
     /// The history of these entries in the order of one of the [`STAMP_FIELDS`].
@@ -242,6 +261,33 @@ impl History {
     }
 }
 
+/// A damaged entry is skipped like any other line of a log, and is missed only at the next entry of its process. Moves
+/// that error to the skipped line, if it is clear which one that is.
+fn at_skipped_line(error: FormError, entries: &[Entry], skipped: &[Skipped<'_>]) -> FormError {
+    let (line, process, what) = match error {
+        FormError::CalledTwice(line, process) => (line, process.to_string(), "a completion"),
+        FormError::NotCalled(line, process) => (line, process.to_string(), "an invocation"),
+        _ => return error,
+    };
+    let previous = entries.iter().rfind(|entry| entry.line < line && entry.process == process);
+    let since = previous.map_or(0, |entry| entry.line);
+    let between: Vec<_> = skipped.iter().filter(|it| since < it.line && it.line < line).collect();
+    let damaged = match between[..] {
+        [] => return error,
+        [only] => Some(only),
+        _ => between.iter().copied().find(|it| it.process() == Some(&process)),
+    };
+    let lack = format!("process {process} lacks {what} before line {line}");
+    match damaged {
+        Some(damaged) => FormError::invalid(damaged.line, format!("this is not a valid operation, and {lack}")),
+        None => {
+            let (count, first, last) = (between.len(), between[0].line, between[between.len() - 1].line);
+            let why = format!("{lack}. One of the {count} skipped lines from {first} to {last} may be damaged");
+            FormError::invalid(line, why)
+        }
+    }
+}
+
 /// The error for a completion whose function, key or argument is not that of its invocation.
 fn mismatch(invocation: &Entry, completion: &Entry) -> FormError {
     let [invoked, completed] = [invocation, completion].map(|entry| {
@@ -317,7 +363,7 @@ fn key_and_value(entry: &Entry, has_tuples: bool) -> Result<(Option<Arc<str>>, &
 
 fn invoke(entry: &Entry, position: usize, has_tuples: bool) -> Result<Call, FormError> {
     let unsupported = |what: &str| FormError::Unsupported(entry.line, shown(what));
-    if !is_read(entry) && ![":write", ":put", ":cas", ":append"].contains(&&*entry.function) {
+    if !FUNCTIONS.contains(&&*entry.function) {
         return Err(unsupported(&entry.function));
     }
     let (key, value) = key_and_value(entry, has_tuples)?;

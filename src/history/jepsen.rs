@@ -15,6 +15,8 @@ use super::{FormError, json};
 
 pub const NIL: &str = "nil";
 pub const NEMESIS: &str = ":nemesis";
+/// The functions of the supported models.
+pub const FUNCTIONS: [&str; 6] = [":read", ":get", ":write", ":put", ":cas", ":append"];
 
 /// The `:type` of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -149,16 +151,37 @@ fn lines(text: &str) -> impl Iterator<Item = &str> {
     text.lines().flat_map(|line| line.split('\r'))
 }
 
-pub fn entries(text: &str) -> Result<Vec<Entry>, FormError> {
+/// A line that is not blank, and has no entry.
+pub struct Skipped<'t> {
+    pub line: usize,
+    pub text: &'t str,
+}
+
+impl<'t> Skipped<'t> {
+    /// The process whose damaged entry it seems to be: a number that a type or a function follows within two words.
+    pub fn process(&self) -> Option<&'t str> {
+        // The analysis at the end of a log prints operations as maps.
+        if self.text.contains(['{', '}']) || self.text.contains(":process") {
+            return None;
+        }
+        let words: Vec<&str> = self.text.split_whitespace().collect();
+        let keyword = words.iter().position(|word| EntryKind::find(word).is_some() || FUNCTIONS.contains(word))?;
+        words[..keyword].iter().rev().take(2).copied().find(|word| word.parse::<u64>().is_ok())
+    }
+}
+
+/// Reads all entries, and appends the other lines to `skipped`.
+pub fn entries<'t>(text: &'t str, skipped: &mut Vec<Skipped<'t>>) -> Result<Vec<Entry>, FormError> {
     let start = skip_blanks(text);
     let start = start.strip_prefix(['[', '(']).map_or(start, skip_blanks);
     if start.starts_with('{') {
-        return if json::first_object(text).is_some() { json::entries(text) } else { maps(text) };
+        return if json::first_object(text).is_some() { json::entries(text) } else { maps(text, skipped) };
     }
-    let entries = columns(text)?;
+    let entries = columns(text, skipped)?;
     // A log also prints maps, such as the operations in its analysis, so they only count if there are no columns.
     if entries.is_empty() && text.contains(":process") {
-        return maps(text);
+        skipped.clear();
+        return maps(text, skipped);
     }
     match lines(text).position(|line| entries.is_empty() && line.contains(":invoke")) {
         Some(index) => {
@@ -168,7 +191,7 @@ pub fn entries(text: &str) -> Result<Vec<Entry>, FormError> {
     }
 }
 
-fn maps(text: &str) -> Result<Vec<Entry>, FormError> {
+fn maps<'t>(text: &'t str, skipped: &mut Vec<Skipped<'t>>) -> Result<Vec<Entry>, FormError> {
     let mut entries = Vec::new();
     let (mut rest, mut line, mut counted) = (text, 1, 0);
     // The closing bracket and the first line of the collection that holds the maps.
@@ -203,10 +226,11 @@ fn maps(text: &str) -> Result<Vec<Entry>, FormError> {
             }
             _ => {
                 let after = skip_line(rest);
-                let skipped = &rest[..rest.len() - after.len()];
-                if [":process", ":type", ":value"].iter().any(|field| skipped.contains(field)) {
+                let other = &rest[..rest.len() - after.len()];
+                if [":process", ":type", ":value"].iter().any(|field| other.contains(field)) {
                     return Err(invalid("the fields of an operation are outside a map"));
                 }
+                skipped.push(Skipped { line, text: other });
                 after
             }
         };
@@ -238,14 +262,18 @@ pub fn has_value(process: &str, kind: EntryKind) -> bool {
     process != NEMESIS && matches!(kind, EntryKind::Invoke | EntryKind::Ok)
 }
 
-fn columns(text: &str) -> Result<Vec<Entry>, FormError> {
+fn columns<'t>(text: &'t str, skipped: &mut Vec<Skipped<'t>>) -> Result<Vec<Entry>, FormError> {
     let mut entries = Vec::new();
     for (line, text) in (1..).zip(lines(text)) {
         if !entries.is_empty() && text.contains("jepsen.core") && text.contains("Running test") {
             return Err(FormError::invalid(line, "a second test starts here: judge one test at a time"));
         }
-        if !text.trim_start().starts_with(';') {
-            entries.extend(column_entry(line, &without_colours(text))?);
+        if text.trim().is_empty() || text.trim_start().starts_with(';') {
+            continue;
+        }
+        match column_entry(line, &without_colours(text))? {
+            Some(entry) => entries.push(entry),
+            None => skipped.push(Skipped { line, text }),
         }
     }
     Ok(entries)

@@ -172,6 +172,31 @@ fn a_malformed_history_is_refused_with_its_line_and_cause() {
     assert!(!refusal("0 :invoke :\u{1b}c nil").contains('\u{1b}'));
 }
 
+#[test]
+fn a_damaged_line_is_named_in_place_of_the_next_entry_of_its_process() {
+    let error = |entries: &str| log(entries).expect_err(entries).to_string();
+    let rest = "1 :invoke :read nil | 0 :invoke :read nil";
+    assert_eq!(
+        error(&format!("0 :invoke :write 1 | garbled | {rest}")),
+        "Line 2: this is not a valid operation, and process 0 lacks a completion before line 4."
+    );
+    assert!(error("starting | 0 :invok :write 1 | waiting | 0 :ok :write 1").starts_with("Line 2: "));
+    let unclear = error(&format!("0 :invoke :write 1 | waiting | garbled | {rest}"));
+    assert!(unclear.starts_with("Line 5: ") && unclear.contains("2 skipped lines from 2 to 3"), "{unclear}");
+    let map = "{:process 0, :type :invoke, :f :read}\n";
+    assert!(refusal(&format!("{map}garbled\n{map}")).starts_with("Line 2: "));
+}
+
+#[test]
+fn a_damaged_last_completion_does_not_hide_a_stale_read() {
+    let start = "0 :invoke :write 1 | 0 :ok :write 1 | 0 :invoke :read nil | 0 :ok :read 1 | 1 :invoke :read nil";
+    assert!(matches!(log(&format!("{start} | 1 :ok :read nil")), Ok(Broken(_))));
+    for damaged in ["1 :o :read nil", "1 ok :read nil", "1 :ok:read :read"] {
+        assert_eq!(log(&format!("{start} | {damaged}")).map_err(|error| error.line()), Err(Some(6)), "{damaged}");
+    }
+    assert_eq!(log(&format!("{start} | Process 1 indeterminate")), Ok(Linearizable));
+}
+
 /// This would take hours if an operation that failed or timed out made the later ones slower.
 #[test]
 fn a_long_sequential_history_with_failures_and_timeouts_is_judged() {

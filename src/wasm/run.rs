@@ -66,6 +66,19 @@ macro_rules! export_core {
             Ok(lab::stored::restore_failure(script))
         }
 
+        /// Refuses a script with an error, or with a line that cannot mean what it says. Returns whether it was checked,
+        /// which a saved failure, a recording and a trace are not.
+        #[wasm_bindgen(js_name = checkScript, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn check_script(script: &str) -> Result<bool, JsValue> {
+            if const { !$reads_scripts } || scenario::is_stored(script) {
+                return Ok(false);
+            }
+            match lab::diagnose_with($registry, &composed(script)).iter().find(|found| !found.is_warning) {
+                Some(error) => Err(script_error($registry, script, error)),
+                None => Ok(true),
+            }
+        }
+
         /// A script as data. It is not validated.
         #[wasm_bindgen(js_name = parseScript, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn parse_script(script: &str) -> Result<JsValue, JsValue> {

@@ -193,12 +193,12 @@ fn the_body_of_a_block_has_the_tables_of_its_file() {
 }
 
 #[test]
-fn any_other_body_beside_a_file_is_ignored_with_a_warning() {
+fn any_other_body_beside_a_file_is_refused() {
     for (body, line) in [("text about it\n", 4), ("table T\nwen at end\n", 5)] {
         let output = render_story("body-ignored", "", body);
-        assert_passes(&output);
-        assert!(out(&output).contains("Of the file"));
-        assert!(errors(&output).contains(&format!("page.md:{line}: warning: The body of this block is ignored")));
+        let said = errors(&output);
+        assert_eq!(output.status.code(), Some(2), "{said}");
+        assert!(said.contains(&format!("page.md:{line}: Beside “src”, the body of a block can only have tables")), "{said}");
     }
 }
 

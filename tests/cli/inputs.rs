@@ -93,7 +93,7 @@ fn a_typo_in_a_script_is_an_error_with_a_suggestion() {
     run("times", 2, &["mean “5s”?", "mean “6s”?", "mean “7.5s”?", "mean “1min”?"]);
     run("utf16", 0, &["passed"]);
     run("cr", 0, &["passed"]);
-    run("windows-1252", 2, &["Line 2, column 9: This is not valid UTF-8"]);
+    run("windows-1252", 2, &["Line 2, column 9: This is not valid UTF-8", "either binary, such as an image"]);
 }
 
 #[test]

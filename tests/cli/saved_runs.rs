@@ -86,6 +86,13 @@ fn a_run_that_differs_fails_and_names_the_frame() {
 }
 
 #[test]
+fn a_run_that_cannot_be_compared_does_not_pass() {
+    let (status, output) = call(&["run", "-"], &changed("raft-branches", |run| run["columns"] = json!(["mood"])));
+    assert_eq!(status, Some(1), "{output}");
+    assert!(output.contains("could not be verified") && output.contains("no column “mood”"), "{output}");
+}
+
+#[test]
 fn a_run_plays_with_its_recorded_settings() {
     let without_lines = |run: &mut Value| run["script"] = json!("protocol raft\nnodes Aïcha b c d e\n");
     let (status, report) = report(&changed("raft-long", without_lines));

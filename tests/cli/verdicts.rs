@@ -153,10 +153,15 @@ fn a_line_that_cannot_mean_what_it_says_is_refused_by_every_command() {
         ("params heartbeat=500", "needs a unit"),
     ] {
         let script = format!("{WRITE}{line}\n");
-        for args in [&["run"][..], &["render"], &["lint"], &["swarm", "--seeds", "1"], &["find", "--timers", "0"]] {
-            let (status, text) = on_script(args, &script);
+        let assert_refused = |args: &[&str], script: &str| {
+            let (status, text) = on_script(args, script);
             assert!(status == Some(2) && text.contains(message) && text.contains("Line 6"), "{args:?} {line}: {text}");
+        };
+        for args in [&["run"][..], &["render"], &["lint"], &["swarm", "--seeds", "1"], &["find", "--timers", "0"]] {
+            assert_refused(args, &script);
         }
+        assert_refused(&["run", "--itf", concat!(env!("CARGO_TARGET_TMPDIR"), "/misread.itf.json")], &script);
+        assert_refused(&["check"], &format!("{script}check property election_safety timers 0\n"));
         assert!(consensus_lab::scenario::read(&script).is_err(), "{line}");
         let (status, text) = on_script(&["run"], &format!("# origin: search\n{script}"));
         assert!(status != Some(2) && text.contains("warning: Line 7"), "a saved failure opens: {text}");

@@ -28,15 +28,13 @@ for (const [name, persister, save] of [
   });
 }
 
-test('a persister that the lab cannot follow is not judged, and the last line says so', () => {
+test('a persister that the lab cannot follow is no pass, unless its part is left out', () => {
   const folder = withPersister([['state, snapshot []byte }', 'state, snapshot, votes []byte }']], FORGETS);
-  const { status, stdout } = lab(['go', folder, '--runs', '3']);
-  assert.equal(status, 0);
-  assert.match(
-    stdout,
-    /\nNot checked: persistence \(the Persister has the fields .*\); snapshots \(it needs persistence\)\.\n$/,
-  );
-  assert.match(check(folder, '--part', 'C').error.message, /cannot check persistence/);
+  for (const { status, error } of [check(folder), check(folder, '--part', 'C')]) {
+    assert.equal(status, 2);
+    assert.match(error.message, /cannot check persistence: the Persister has the fields .*--part log/);
+  }
+  assert.equal(check(folder, '--part', 'log').status, 0);
 });
 
 test('a send within Make blocks, unless the year’s tester reads the channel before', () => {
@@ -102,12 +100,36 @@ for (const [name, phrase, ...edits] of [
   });
 }
 
-test('a pass warns of what would fail the course’s tests of speed and of counts', () => {
-  const warnings = (...edits) => check(student(...edits)).warnings.join('\n');
-  assert.equal(warnings(['80 * time', '10 * time']), '');
-  const slow = warnings(['100 * time', '20 * time'], ['copied < len', 'copied <= len']);
-  assert.match(slow, /make \d+ calls in an idle second. The course's TestCount allows 60/);
-  assert.match(slow, /applies a command \d+ ms after its Start.*TestSpeed allows 33 ms/);
+test('too many calls fail from the part on that has TestCount', () => {
+  const afterStarts = ['for copied', 'time.Sleep(time.Second / 50); $&'];
+  const folder = student(['100 * time', '20 * time'], ['copied < len', 'copied <= len'], afterStarts);
+  const calls = /make \d+ calls in an idle second. The course's TestCount allows 60/;
+  const { status, passed, exceededLimits } = check(folder);
+  assert.deepEqual([status, passed, exceededLimits?.[0].check], [1, false, 'rpc_count']);
+  assert.match(exceededLimits.at(-1).message, calls);
+  const early = check(folder, '--part', 'elections');
+  assert.equal(early.status, 0);
+  assert.match(early.warnings.join('\n'), calls);
+  assert.equal(check(folder, '--skip', 'rpc_count').status, 0);
+});
+
+test('a Raft that would be too slow for the key/value lab passes, with a warning', () => {
+  assert.deepEqual(check(student(['80 * time', '10 * time'])).warnings, []);
+  const { status, warnings } = check(student());
+  assert.equal(status, 0);
+  assert.match(warnings[0], /applies a command \d+ ms after its Start.*TestSpeed allows 33 ms/);
+});
+
+test('Raft has the course’s ten seconds to recover, and not twenty', () => {
+  const leadsAfter = (seconds) => {
+    const edits = [
+      ['rf.me == 0', '$& && rf.currentTerm == 2'],
+      ['go rf.apply(applyCh)', `$&; go func() { time.Sleep(${seconds} * time.Second); rf.currentTerm = 2 }()`],
+    ];
+    return check(student(...edits), '--part', 'elections', '--shrink-limit', '0s');
+  };
+  assert.equal(leadsAfter(8).status, 0);
+  assert.equal(leadsAfter(16).failure?.property, 'progress');
 });
 
 test('a reply that is used again gets labgob’s warning', () => {

@@ -14,19 +14,39 @@ const ANSWER = 'reply.Err, reply.Value = "OK"';
 const APPLIED = 'kv.applied = message.CommandIndex';
 const SLEEP = 'time.Sleep(20 * time.Millisecond)';
 
-test('the command finds the service by itself, and the toy passes', () => {
-  const report = check(write(serviceFiles()), '--runs', '6');
-  assert.deepEqual([report.status, report.undecidedRuns, report.warnings.length], [0, 0, 2], report.stderr);
-  // The toy applies only every 80 ms.
-  assert.match(report.warnings.join('\n'), /^the leader applies .*TestSpeed.*\na clerk gets its answer .*TestSpeed/);
+/** The toy applies only every 80 ms. */
+const SLOW = ['--skip', 'speed'];
+
+test('the command finds the service by itself, and the toy passes all checks but that of speed', () => {
+  const report = check(write(serviceFiles()), '--runs', '6', ...SLOW);
+  assert.deepEqual([report.status, report.undecidedRuns, report.warnings], [0, 0, []], report.stderr);
   assert.deepEqual(
     report.searches.map(({ part }) => part),
     ['snapshots', 'kv'],
   );
   assert.deepEqual(
     report.skipped.map(({ what }) => what),
-    ['kv-snapshots'],
+    ['speed', 'kv-snapshots'],
   );
+});
+
+test('a service that is too slow for TestSpeed fails, unless its course has no such test', () => {
+  const { status, stdout } = lab(['go', write(serviceFiles()), '--runs', '1']);
+  assert.equal(status, 1);
+  assert.match(stdout, /^FAILED: a clerk gets its answer \d+ ms .*TestSpeed allows 33 ms.*--skip speed/m);
+  assert.doesNotMatch(stdout, /No failure/);
+  const statusWith = (name, edits) => {
+    const tests = { 'src/kvraft/test_test.go': `package kvraft\nfunc ${name}() {}\n` };
+    return check(write({ ...serviceFiles(edits), ...tests }), '--part', 'kv').status;
+  };
+  const quick = { raft: [['80 * time', '5 * time']] };
+  assert.deepEqual([statusWith('TestSpeed4B'), statusWith('TestBasic3A'), statusWith('TestSpeed4B', quick)], [1, 0, 0]);
+});
+
+test('a service that is too slow to be measured does not pass', () => {
+  const { status, error } = check(write(serviceFiles({ raft: [['80 * time', '1100 * time']] })), '--part', 'kv');
+  assert.equal(status, 2);
+  assert.match(error.message, /“speed” could not finish/);
 });
 
 for (const [name, property, atFault, place, edits] of [
@@ -237,7 +257,7 @@ test('with versions, a Put that may have taken effect has to return ErrMaybe', (
   keepForAudit('ErrVersion', failure);
   assert.match(failure.message, /answers “put x=\w+ version \d+” with “ErrVersion”/);
   assert.equal(`${failure.code[0].file}:${failure.code[0].line}`, 'client.go:13');
-  const fixed = check(versioned('ErrMaybe'), '--part', 'kv', '--runs', '12');
+  const fixed = check(versioned('ErrMaybe'), '--part', 'kv', '--runs', '12', ...SLOW);
   assert.deepEqual([fixed.status, fixed.undecidedRuns], [0, 0], fixed.stderr);
 });
 
@@ -246,7 +266,7 @@ test('unformatted code, a hidden channel and a server with its own Get and Put a
 type link struct{ next chan link }
 func (kv *KVServer) unused(l link) { go func(){kv.rf.Snapshot(0, nil)}(); select {case l := <-l.next:<-l.next} }
 $&`;
-  const report = check(write(serviceFiles({ server: [['func (kv *KVServer) Do', more]] })), '--part', 'kv');
+  const report = check(write(serviceFiles({ server: [['func (kv *KVServer) Do', more]] })), '--part', 'kv', ...SLOW);
   assert.equal(report.status, 0, report.stderr);
 });
 
@@ -313,10 +333,22 @@ for (const [name, pattern, edits] of [
   });
 }
 
-test('a service that does not compile leaves Raft to be checked, and is in the last line', () => {
-  const { status, stdout } = lab(['go', write(serviceFiles({ server: [[APPEND, 'nothing++']] })), '--runs', '1']);
+test('a service that does not compile is an error, which says how to check Raft alone', () => {
+  const folder = write(serviceFiles({ server: [[APPEND, 'nothing++']] }));
+  const { status, error } = check(folder);
+  assert.equal(status, 2);
+  assert.match(
+    error.message,
+    new RegExp(`does not compile:\nsrc.kvraft.${inServer(APPEND)}[^]*--part snapshots checks`),
+  );
+  assert.equal(check(folder, '--part', 'snapshots').status, 0);
+});
+
+test('a service that is not written yet is skipped, and the last line says so', () => {
+  const folder = write(serviceFiles({ client: [['Op{"get", key, ""}', 'Op{}']] }));
+  const { status, stdout } = lab(['go', folder, '--runs', '1']);
   assert.equal(status, 0);
-  assert.match(stdout, /\nNot checked: kv \(the lab cannot compile or follow it, and --part kv says why\)\.\n$/);
+  assert.match(stdout, /\nNot checked: kv \(the clerk.s Get does not use its key\)\.\n$/);
 });
 
 test('a service that reaches a limit of the lab does not pass, although nobody has selected it', () => {

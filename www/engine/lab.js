@@ -54,6 +54,8 @@ export { pluginSource } from './plugins.js';
  * @property {string} [seed] - used unless the script sets one
  * @property {string} [transport] - overrides the script's transport
  * @property {string | null} [settings] - the settings recorded in a link or saved run
+ * @property {boolean} [isChecked] - a line that cannot mean what it says is an error, unless the lab has written the
+ *   script itself, as a saved failure or a recording
  * @property {AbortSignal} [signal]
  * @property {URL | string} [workerUrl]
  * @property {(outline: import('./cores.js').Outline) => void} [onOutline] - called before the core is loaded
@@ -178,7 +180,11 @@ async function openWith(script, options) {
   // first. Other protocols run ahead of their workers, and need no hosts without them.
   const isTrusted = !own && !plugin?.source.from;
   const isRemote = !isTrusted || (options.engine !== 'in-page' && nodesOf(text).length <= WORKERS_MAX);
-  const create = () => new loaded.glue.Core(restored.script, options.seed?.trim() || DEFAULT_SEED, isRemote);
+  let isChecked = false;
+  const create = () => {
+    if (options.isChecked && isScript(text)) isChecked = loaded.glue.checkScript(restored.script);
+    return new loaded.glue.Core(restored.script, options.seed?.trim() || DEFAULT_SEED, isRemote);
+  };
   const core = await (async () => guarded(() => withCrashGuard(create, onBreak)))().catch(async (error) => {
     throw error instanceof LabError ? new LabError(await withShipped(error.detail)) : error;
   });
@@ -215,6 +221,7 @@ async function openWith(script, options) {
     parseMoment: (text) => loaded.glue.parseMoment(text),
     nextTrial: loaded.glue.nextTrial,
     ...queries(core),
+    ...(isChecked && { writtenTables: () => checkedTables(core) }),
     ...explaining(core, plugin?.tools),
     ...actions(drive, endMs),
     compute(conditions) {
@@ -227,6 +234,17 @@ async function openWith(script, options) {
     },
     dispose: () => dispose(drive),
   };
+}
+
+/**
+ * A script's own tables. Throws if one is not at the moment that its `when` line says.
+ * @param {import('./drive.js').Core} core
+ */
+function checkedTables(core) {
+  const tables = queries(core).writtenTables();
+  const [warning] = tables.flatMap(({ warnings }) => warnings);
+  if (warning) throw new LabError({ ...warning, isWarning: false });
+  return tables;
 }
 
 /**

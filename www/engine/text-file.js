@@ -21,7 +21,9 @@ export async function readText(file, name) {
   });
   const text = String(reader.result).replace(/\r\n?/g, '\n');
   if (text.slice(0, HEAD_CHARS).includes('\0'))
-    throw new Error(`${name}: The file is not UTF-8 text. Unpack it if it is compressed, or save it as UTF-8.`);
+    throw new Error(
+      `${name}: This is not UTF-8 text. The file is either binary, such as an image or an archive, or text in another encoding.`,
+    );
   if (text.trim() === '') throw new Error(`${name}: The file is empty.`);
   const invalid = text.indexOf('\ufffd');
   if (invalid < 0 || !isScript(text)) return text;

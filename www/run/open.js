@@ -16,8 +16,8 @@ import { fullIds } from './saved/short-id.js';
 /** @typedef {import('../engine/plugins.js').Plugin} Plugin */
 /**
  * @typedef {(script: string, options?: {engine?: 'workers' | 'in-page', seed?: string, transport?: string, core?:
- *   string | Plugin, signal?: AbortSignal, onOutline?: Wanted['onOutline'], settings?: string | null})
- *   => Promise<Lab>} OpenLab
+ *   string | Plugin, signal?: AbortSignal, onOutline?: Wanted['onOutline'], settings?: string | null,
+ *   isChecked?: boolean}) => Promise<Lab>} OpenLab
  */
 /** @typedef {{id: string, title: string, protocol: string, verdict: string, text: string}} Scenario */
 /**
@@ -42,6 +42,7 @@ import { fullIds } from './saved/short-id.js';
  * @property {boolean} [isRealTime] - the script's cluster runs in real time; a link or a saved run is replayed anyway
  * @property {string} rules - "persist:off log_length:on"
  * @property {boolean} [allowsBrokenStory] - `rules` may choose one of the script's broken stories
+ * @property {boolean} [isChecked] - a person has written the script, so a line that cannot mean what it says is an error
  * @property {number | null} frame
  * @property {string} startAt - "", "first-failure", "end", "4s", "when role some is leader"
  * @property {string} fragment - the URL fragment, which may be a link to a run
@@ -202,7 +203,7 @@ async function openPlain(engine, wanted, signal) {
   const isAllowed = wanted.allowsBrokenStory && wanted.frame === null && !wanted.isRealTime;
   const isBrokenStory = Boolean(isAllowed) && off.length === switches.length && hasStoryWithout(script, off);
   const played = isBrokenStory ? asBrokenStory(script, off) : script;
-  const lab = withJournal(await engine.openLab(played, { ...options, ...over }));
+  const lab = withJournal(await engine.openLab(played, { ...options, ...over, isChecked: wanted.isChecked ?? false }));
   const isFree = script.trim() === '' || (lab.setup.endMs === null && lab.setup.verdict === null && !isBrokenStory);
   try {
     for (const [, id, state] of isBrokenStory ? [] : switches) await lab.act(`rule ${id} ${state ?? 'on'}`);

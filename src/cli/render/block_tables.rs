@@ -16,9 +16,9 @@ pub fn first_foreign_line(body: &str) -> Option<u32> {
     keywords.enumerate().find(|(index, (_, word))| is_foreign(*index, *word)).map(|(_, (number, _))| number)
 }
 
-/// Whether a body has tables and nothing else. Any other is ignored.
-pub fn has_only_tables(body: &str) -> bool {
-    body.lines().any(|line| keyword(line).is_some()) && first_foreign_line(body).is_none()
+/// Whether a body has more than blanks and comments.
+pub fn has_lines(body: &str) -> bool {
+    body.lines().any(|line| keyword(line).is_some())
 }
 
 /// Whether a body has a `without` line.

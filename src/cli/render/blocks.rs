@@ -19,7 +19,7 @@ use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
 use super::super::files::{composed, read_text};
 use super::super::report::print_warning;
-use super::block_tables::{Story, first_foreign_line, has_broken_story, has_only_tables};
+use super::block_tables::{Story, first_foreign_line, has_broken_story, has_lines};
 use super::figure::FigureError;
 use super::{FigureOptions, Protocols, check_script, draw, shown, switched};
 
@@ -216,10 +216,10 @@ fn figure_of<'w>(
     };
     let script = read_text(&path).map_err(|error| invalid(format!("{name}: {error}")))?;
     if let Some(line) = first_foreign_line(body) {
-        let message = "The body of this block is ignored: beside “src”, it can only have tables.";
-        print_warning(fence.file, fence.line, Diagnostic::at_line(line, message));
+        let message = "Beside “src”, the body of a block can only have tables, and starts with “table” or “without”.";
+        return Err(FigureError::Invalid(Diagnostic::at_line(line, message)));
     }
-    if !has_only_tables(body) {
+    if !has_lines(body) {
         let drawn = draw(cx, plugins, &script, 0, &defaults, prose);
         let checked = check_script(cx, &script, defaults.seed, |warning| print_warning(&name, 0, warning));
         return checked.and(drawn).map_err(in_file);

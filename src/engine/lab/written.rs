@@ -51,7 +51,8 @@ pub struct WrittenTable {
 /// `without` line are off, they are the tables of that broken story.
 ///
 /// # Errors
-/// A `when` line is invalid or never true, or a `show` line matches no message.
+/// A `when` line is invalid or never true, or a `show` line matches no message. If an action before that table is
+/// impossible, the error is about the action.
 pub fn written_tables(scenario: &Scenario, seed: u64) -> Result<Vec<WrittenTable>, Diagnostic> {
     Ok(story_tables(scenario, seed)?.into_iter().map(|found| found.table).collect())
 }
@@ -121,11 +122,27 @@ fn find_somehow(scenario: &Scenario, seed: u64, mut whens: Vec<When<'_>>) -> Res
 fn find_tables(
     scenario: &Scenario,
     seed: u64,
+    whens: Vec<When<'_>>,
+    written: &mut Vec<Found>,
+) -> Result<(), Diagnostic> {
+    let mut run = Run::<Erased>::new(scenario, seed)?;
+    let found = find_in_run(scenario, &mut run, whens, written);
+    found.map_err(|error| impossible_action(scenario, &run).unwrap_or(error))
+}
+
+/// An action that the run had to skip, which is the likelier mistake if a table goes wrong after it. In a broken story
+/// it is none: the rules that are off may prevent it.
+fn impossible_action(scenario: &Scenario, run: &Run<'_, Erased>) -> Option<Diagnostic> {
+    run.first_skipped().filter(|_| scenario.story_without().is_empty()).cloned()
+}
+
+fn find_in_run(
+    scenario: &Scenario,
+    run: &mut Run<'_, Erased>,
     mut whens: Vec<When<'_>>,
     written: &mut Vec<Found>,
 ) -> Result<(), Diagnostic> {
     let needs_text = whens.iter().any(|when| when.has_words() && when.time().is_none());
-    let mut run = Run::<Erased>::new(scenario, seed)?;
     let mut cells = SortedMap::new();
     let mut previous_ms = None;
     let mut columns: &[&'static str] = &[];
@@ -187,6 +204,10 @@ fn find_tables(
         }
         let now_ms = run.here().world().now_ms();
         previous_ms = time_ms.or(Some(now_ms));
+        let mut warnings = whens[index].warnings(run.timeline(), &text);
+        if let Some(action) = impossible_action(scenario, run).filter(|_| !warnings.is_empty()) {
+            warnings.insert(0, Diagnostic { is_warning: true, ..action });
+        }
         let table = WrittenTable {
             frame,
             since,
@@ -195,7 +216,7 @@ fn find_tables(
             columns: columns.to_vec(),
             messages: arrows.iter().map(|arrow| arrow.id as f64).collect(),
             time_ms: time_ms.map(|at_ms| at_ms as f64),
-            warnings: whens[index].warnings(run.timeline(), &text),
+            warnings,
         };
         written.push(Found { table, texts: texts_of(scenario.info()?, run.here(), columns), now_ms });
     }

@@ -57,17 +57,8 @@ pub fn read_asked_with(
     if !lines.iter().any(|line| cut(line).as_deref() == Some("check")) {
         return Ok((read_with(registry, text, None)?, None));
     }
-    // Checker lines are blanked rather than removed, to preserve line numbers.
-    let (mut rest, mut mine) = (String::new(), Vec::new());
-    for (number, text) in lines {
-        let line = Line::cut(Some(number), text).filter(is_asked);
-        if line.is_none() {
-            rest.push_str(text);
-        }
-        rest.push('\n');
-        mine.extend(line);
-    }
-    let scenario = read_with(registry, &rest, None)?;
+    let mine: Vec<_> = lines.iter().filter_map(|(number, text)| Line::cut(Some(*number), text)).filter(is_asked).collect();
+    let scenario = read_with(registry, &without_check_lines(text), None)?;
     let vocabulary = Vocabulary::of(scenario.info()?);
     let mut asked = CheckLines::default();
     let mut checks = 0;
@@ -94,6 +85,12 @@ pub fn read_asked_with(
         }
     }
     Ok((scenario, Some(asked)))
+}
+
+/// A script whose lines that configure the search are blank, so that the others keep their numbers.
+pub fn without_check_lines(text: &str) -> String {
+    let is_kept = |line: &str| !Line::cut(None, line).is_some_and(|line| is_asked(&line));
+    text.lines().flat_map(|line| [if is_kept(line) { line } else { "" }, "\n"]).collect()
 }
 
 /// Whether a line configures the search rather than the run.

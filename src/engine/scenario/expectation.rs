@@ -221,7 +221,7 @@ impl Known<'_> {
             let message = format!("There is no request {}: expected {}.", quoted(verb.text), choices(requests()));
             return Err(line.wrong(verb, message, requests()));
         }
-        let request = self.vocabulary.check_request(&said, self.roster);
+        let request = self.vocabulary.check_written_request(&said, self.roster);
         let request = request.map_err(|message| line.diagnose(first, message))?;
         words.word("at")?;
         let name = words.word("a node's name")?;

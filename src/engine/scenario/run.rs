@@ -91,13 +91,16 @@ pub(crate) struct Run<'s, P: Presentation> {
     judge: Judge,
     plan: ScriptCursor,
     interventions: usize,
+    /// Why the first planned action that was skipped is impossible.
+    first_skipped: Option<Diagnostic>,
 }
 
 impl<'s, P: Presentation> Run<'s, P> {
     /// Creates a run at frame 0.
     pub fn new(scenario: &'s Scenario, seed: u64) -> Result<Self, Diagnostic> {
         let timeline = Timeline::new(scenario.beginning::<P>(seed)?);
-        Ok(Self { scenario, timeline, judge: Judge::new(scenario), plan: ScriptCursor::default(), interventions: 0 })
+        let (judge, plan) = (Judge::new(scenario), ScriptCursor::default());
+        Ok(Self { scenario, timeline, judge, plan, interventions: 0, first_skipped: None })
     }
 
     /// What comes next; `None` if the run is over.
@@ -138,22 +141,30 @@ impl<'s, P: Presentation> Run<'s, P> {
 
     /// Advances one frame, skipping planned actions that have become impossible.
     pub fn advance_skipping(&mut self) -> Result<bool, Diagnostic> {
-        loop {
-            match self.next() {
-                Ok(next) => return self.take(next),
-                Err(_) => self.plan.skip(),
-            }
-        }
+        let next = self.next_possible();
+        self.take(next)
     }
 
     /// The time of the frame that [`advance_skipping`](Self::advance_skipping) would add; `None` if the run is over.
     pub fn next_ms(&mut self) -> Option<u64> {
+        self.next_possible()?.at_ms()
+    }
+
+    fn next_possible(&mut self) -> Option<Next<P>> {
         loop {
             match self.next() {
-                Ok(next) => return next?.at_ms(),
-                Err(_) => self.plan.skip(),
+                Ok(next) => return next,
+                Err(error) => {
+                    self.first_skipped.get_or_insert(error);
+                    self.plan.skip();
+                }
             }
         }
+    }
+
+    /// Why the first action that [`advance_skipping`](Self::advance_skipping) has skipped is impossible.
+    pub fn first_skipped(&self) -> Option<&Diagnostic> {
+        self.first_skipped.as_ref()
     }
 
     /// The line of the next action: `Some(None)` if it is not a planned one, and `None` if the run is over.

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use consensus_lab_api::loaded::Loaded;
 
+use super::diagnostic::quoted;
 use crate::info::ProtocolInfo;
 use crate::node::{ParamError, ParamInfo, Roster, RuleInfo, RulePreset};
 use crate::view::{Domain, RequestForm, RoleInfo};
@@ -75,6 +76,28 @@ impl Vocabulary {
     pub fn check_request(&self, words: &[&str], roster: &Roster) -> Result<String, String> {
         let compiled = || (self.try_request)(words, roster);
         self.loaded.as_ref().map_or_else(compiled, |loaded| loaded.check_request(words, roster))
+    }
+
+    /// As [`check_request`](Self::check_request), for the words of a script. Where a protocol would list all its
+    /// requests, the error is about these words and their verb.
+    pub fn check_written_request(&self, words: &[&str], roster: &Roster) -> Result<String, String> {
+        self.check_request(words, roster).map_err(|message| {
+            let is_general = self.check_request(&[""], roster).err().as_ref() == Some(&message);
+            let forms = self.requests.iter().filter(|form| words.first() == Some(&form.verb));
+            let forms: Vec<String> = forms.map(|form| quoted(form.line.trim_end_matches(" to {at}"))).collect();
+            if !is_general || forms.is_empty() || self.requests.len() == forms.len() {
+                return message;
+            }
+            let expected = forms.join(" or ");
+            match (1..words.len()).rfind(|count| self.check_request(&words[..*count], roster).is_ok()) {
+                Some(count) => format!(
+                    "Unexpected {} after {}: expected {expected}, with one word for each value.",
+                    quoted(words[count]),
+                    quoted(&words[..count].join(" "))
+                ),
+                None => format!("Expected {expected}."),
+            }
+        })
     }
 
     /// The role with this word.

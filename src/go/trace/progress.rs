@@ -6,7 +6,7 @@ use super::senders::false_candidacy;
 use super::{Trace, entries, receipts};
 use crate::facts::{Cursor, Event, Fact, History, Reply, Slot, label, select};
 
-/// An exchange repeats if the end of the run has it this often. The deadline is twice as long.
+/// An exchange repeats if the end of the run has it this often. No deadline is shorter, so that end has no faults.
 const REPEATS_MIN: usize = 3;
 const END_MS: u64 = 10_000;
 

@@ -597,7 +597,7 @@ fn requests_end_with_a_node_and_follow_the_protocol_syntax() {
     check(
         "at 1s send at b",
         expect![[r#"
-        Line 4, column 7: Write “send <text>”, “send <text> to <node>”, “dial <node>”, “set <key> <value>”, “append <key> <word>” or “delete <key>”.
+        Line 4, column 7: Expected “send {text}” or “send {text} to {node}”.
     "#]],
     );
     check(
@@ -1051,4 +1051,18 @@ proptest! {
         }
         let _ = read(&script.into_iter().collect::<String>());
     }
+}
+
+#[test]
+fn a_request_with_a_word_too_many_is_answered_with_its_own_form() {
+    let error = |line: &str| {
+        let script = format!("protocol raft\nnodes a b c\n{line}\n");
+        consensus_lab::scenario::read(&script).expect_err(line).message
+    };
+    let surplus = "Unexpected “world” after “write x=hello”: expected “write {command}”, with one word for each value.";
+    assert_eq!(error("at 1s write x=hello world at a"), surplus);
+    assert_eq!(error("expect answer write x=hello world at a is done"), surplus);
+    assert_eq!(error("at 1s transfer b at a"), "Expected “transfer to {node}”.");
+    // What the protocol says about these very words stays.
+    assert!(error("at 1s cas x 1 2 3 at a").ends_with("like: cas x 1 2"));
 }

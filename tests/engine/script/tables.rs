@@ -100,6 +100,18 @@ fn a_time_is_the_last_step_up_to_it_and_heads_its_table() {
 }
 
 #[test]
+fn an_impossible_action_is_blamed_in_place_of_the_table_after_it() {
+    let misspelled = "at 4s force nolader at a\ntable T\n";
+    let error = tables(&format!("{misspelled}when term a is 2\n")).expect_err("there is no second election");
+    assert!(error.starts_with("Line 8: No timer “nolader”"), "{error}");
+    let loose = tables("at 1.5s force nolader at b\ntable T\nwhen crashes c\n").expect("a loose `when` is accepted");
+    assert_eq!(loose[0].warnings[0].line, Some(8));
+    // An action after the table has nothing to do with it.
+    let early = tables(&format!("{misspelled}when at 2.5s\nshow InstallSnapshot\n")).expect_err("none is sent");
+    assert!(early.starts_with("Line 11: "), "{early}");
+}
+
+#[test]
 fn words_match_as_a_phrase() {
     let (voted, elected) = (frames(&["voted_for b is a"]), frames(&["role a is leader"]));
     assert_eq!(frames(&["b votes"]), voted);

@@ -120,7 +120,8 @@ function checkGo() {
     return;
   }
   cpSync(path.join(TESTS, 'data', 'go-toy'), path.join(project, 'toy'), { recursive: true });
-  lab('go toy --runs 4 --threads 2');
+  // The toy's service is too slow for the course.
+  lab('go toy --runs 4 --threads 2 --skip speed');
 }
 
 try {

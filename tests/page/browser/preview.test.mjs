@@ -55,6 +55,9 @@ eachBrowser.main('a served story follows each save, and an error leaves the last
     await poll(() => warning(page)).match(/cannot be run\. Line 9\b/);
     await poll(() => selected(page)).equal('Second draft');
 
+    save(story('Third draft', { crashAt: '9' }));
+    await poll(() => warning(page)).match(/cannot be run\. .*needs a unit/);
+
     save(story('Fourth draft'));
     await poll(() => selected(page)).equal('Fourth draft');
     await poll(() => warning(page)).equal('');

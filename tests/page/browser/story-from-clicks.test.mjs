@@ -135,7 +135,7 @@ eachBrowser('of too many tables the dialog keeps the main ones, and says so', as
 });
 
 eachBrowser(
-  'the page warns of a doubtful table, heads one by its time, and embeds both as written',
+  'the page warns of a doubtful table, heads one by its time, and embeds both as written once that is fixed',
   async ({ open }) => {
     const tables = 'table Mine\nwhen crashes c\n\ntable Later\nwhen at 4.321s\n';
     const page = await run(
@@ -146,7 +146,12 @@ eachBrowser(
       /Line 7: “crashes c” is not a phrase/,
     );
     await untilTable(page, '4.32');
-    const script = await openDialog(page);
+    await page.locator('#share-more').click();
+    await page.locator('#share-menu ::-p-text(Embed)').click();
+    await poll(() => page.$eval('.embed > .embed-buttons', (part) => part.textContent)).match(/is not a phrase/);
+    const script = await textIn(page, SCRIPT);
     assert.ok(script.includes(tables), script);
+    await write(page, script.replace('crashes c', 'crash c'));
+    await poll(() => textIn(page, SNIPPET)).match(/when crash c/);
   },
 );

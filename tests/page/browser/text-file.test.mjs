@@ -42,7 +42,8 @@ eachBrowser.both('a refusal names the cause, but a log may have a stray byte', a
     [],
     Buffer.from('\ufeff \r\n'),
   ];
-  const noText = 'a.txt: The file is not UTF-8 text. Unpack it if it is compressed, or save it as UTF-8.';
+  const noText =
+    'a.txt: This is not UTF-8 text. The file is either binary, such as an image or an archive, or text in another encoding.';
   const results = await Promise.all(files.map(read));
   assert.deepEqual(results, [
     'a.txt: Line 4 is not valid UTF-8: save the file as UTF-8.',

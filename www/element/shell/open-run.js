@@ -50,7 +50,10 @@ export async function openRun(host, given, show, signal) {
   const { onOutline, cancel } = outliner(host, signal);
   // A built-in scenario tells its story only in the cards.
   const allowsBrokenStory = wanted.text !== null || Boolean(wanted.src) || host.getAttribute('view') === 'over-time';
-  const opened = await openWanted({ ...wanted, frame, allowsBrokenStory, watcher, onOutline }, signal).finally(cancel);
+  // The lab's page checks what its user types. Any other text that it sets may come from a stored run.
+  const isChecked = !chapter && (wanted.text === null ? Boolean(wanted.src) : !host.hasAttribute('data-framed'));
+  const asked = { ...wanted, frame, allowsBrokenStory, isChecked, watcher, onOutline };
+  const opened = await openWanted(asked, signal).finally(cancel);
   if (signal.aborted) opened.lab.dispose();
   signal.throwIfAborted();
   opened.lab.setup.title = plainTitle(opened.lab.setup);

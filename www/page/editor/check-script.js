@@ -13,7 +13,7 @@ export async function errorIn(text) {
   try {
     const { openLab } = await loadEngine();
     for (const script of [text, ...brokenStoriesOf(text).map((ids) => asBrokenStory(text, ids))]) {
-      const lab = await openLab(script, { engine: 'in-page', core: pageCore() });
+      const lab = await openLab(script, { engine: 'in-page', core: pageCore(), isChecked: true });
       try {
         lab.writtenTables();
       } finally {

@@ -82,11 +82,15 @@ export function receiveFiles({ field, onFile, onPlugin, untilOpen, notify, showE
  * @returns {Promise<{error: string} | {isTrace: boolean, checksOwnCode: boolean}>} the error with its position, or the
  *   kind of file. `checksOwnCode`: it expects something of the user's JavaScript plug-in
  */
-export async function examine(text, stored = {}) {
+export async function examine(text, stored) {
   try {
     const { openLab } = await loadEngine();
-    const lab = await openLab(text, { engine: 'in-page', core: pageCore(), ...stored });
-    lab.dispose();
+    const lab = await openLab(text, { engine: 'in-page', core: pageCore(), isChecked: !stored, ...stored });
+    try {
+      if (!stored) lab.writtenTables();
+    } finally {
+      lab.dispose();
+    }
     const checksOwnCode = ownPlugin(lab.setup)?.js !== undefined && lineOf(lab.setup.parsed, 'expect') !== undefined;
     return { isTrace: showsTrace(lab), checksOwnCode };
   } catch (error) {

@@ -81,7 +81,7 @@ export function createStoryField({ lab, series, save }, untilPreviewed) {
       note = story.note;
     }
     const script = field.value;
-    const tables = await withLab(lab, script, (own) => own.writtenTables() ?? []);
+    const tables = await withLab(lab, script, (own) => own.writtenTables() ?? [], { isChecked: true });
     if (tables.length === 0) throw new Error('A story needs a table, such as “table The end” and “when at end”.');
     const unstored = isStored ? [] : ['The browser cannot store your words. Save the script before you close this.'];
     setText(remarks, [...unstored, note, ...warningsOf(tables)].join(' ').trim());

@@ -33,10 +33,11 @@ const EXPLAINED_COLUMNS = 5;
  * @param {Pick<Lab, 'setup'>} like
  * @param {string} script
  * @param {(lab: Lab) => T | Promise<T>} use
+ * @param {{isChecked?: boolean}} [options] - as for `openLab`
  */
-export async function withLab({ setup }, script, use) {
+export async function withLab({ setup }, script, use, { isChecked = false } = {}) {
   const { openLab } = await loadEngine();
-  const lab = await openLab(script, { engine: 'in-page', ...(setup.core ? { core: setup.core } : {}) });
+  const lab = await openLab(script, { engine: 'in-page', isChecked, ...(setup.core ? { core: setup.core } : {}) });
   try {
     return await use(lab);
   } finally {

@@ -10,7 +10,8 @@ import { unscripted } from './marks.js';
  * @param {import('../open.js').Opened} opened
  * @param {boolean} isForAuthor - warnings become notices. A reader of a document could do nothing about them.
  * @returns {WrittenTable[]}
- * @throws {Error} if the moment of a table never comes. A link or a saved run opens anyway, with a notice.
+ * @throws {Error} if the moment of a table never comes, or if that of a checked script is in doubt. A link or a saved run
+ *   opens anyway, with a notice.
  */
 export function readWritten({ lab, isLinked, notices }, isForAuthor) {
   if (lab.realTime) return [];

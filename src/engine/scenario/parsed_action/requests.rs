@@ -82,7 +82,7 @@ impl Known<'_> {
             false => word.text.to_owned(),
         };
         let texts: Vec<String> = said.iter().map(text).collect();
-        self.vocabulary.check_request(&texts.iter().map(String::as_str).collect::<Vec<_>>(), self.roster)
+        self.vocabulary.check_written_request(&texts.iter().map(String::as_str).collect::<Vec<_>>(), self.roster)
     }
 
     /// Whether a word starts a request of the protocol.

@@ -132,6 +132,11 @@ pub fn restore_failure(script: &str) -> String {
     }
 }
 
+/// Whether the lab has written the script itself, as a saved failure or a recording.
+pub fn is_stored(script: &str) -> bool {
+    super::is_recording(script) || super::provenance::is_found(&restore_failure(script))
+}
+
 fn translate_lines(script: &str) -> String {
     let protocol = protocol_of(script);
     let mut translated = String::new();

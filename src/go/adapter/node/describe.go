@@ -8,6 +8,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -31,6 +32,12 @@ func properties() []object {
 	claimed := func(id, title, help string) object {
 		return object{"id": id, "title": title, "help": help, "claimed": true}
 	}
+	// The course's tests of Raft allow 10 s. Those of the service have no such limit, and its logs are longer.
+	// A call counts as blocked only after suspectAfter, and a deadlock has to show before the stall that it causes.
+	progressMs, deadlockMs := 10_000, 4_000
+	if hasService {
+		progressMs, deadlockMs = 20_000, 12_000
+	}
 	all := []object{
 		claimed("one_leader", "One leader per term", "GetState reports at most one leader in a term."),
 		claimed("same_commands", "Same commands", "All servers apply the same command at each index."),
@@ -38,10 +45,10 @@ func properties() []object {
 		claimed("nothing_lost", "Nothing applied is lost", "An applied command keeps its index after crashes."),
 		claimed("snapshots_agree", "Snapshots agree with the log", "A snapshot ends at its index, and the log goes on after it."),
 		claimed("no_panic", "No panic", "No server panics or exits."),
-		{"id": "no_deadlock", "title": "No deadlock", "withinMs": 12_000,
+		{"id": "no_deadlock", "title": "No deadlock", "withinMs": deadlockMs,
 			"help": "Once all servers are connected, Make, GetState, Start and Snapshot return."},
-		{"id": "progress", "title": "Progress after healing", "withinMs": 20_000,
-			"help": "Within 20 s of the last fault there is a leader, and all servers apply what it has accepted."},
+		{"id": "progress", "title": "Progress after healing", "withinMs": progressMs,
+			"help": "Within " + strconv.Itoa(progressMs/1000) + " s of the last fault there is a leader, and all servers apply what it has accepted."},
 	}
 	if !hasService {
 		return all

@@ -5,7 +5,9 @@ package main
 import (
 	"go/ast"
 	"go/token"
+	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,6 +18,21 @@ var (
 		`tester\.(TesterClnt|DaemonClnt)\b`)
 	entryPattern = regexp.MustCompile(`(?m)^func (StartKVServer|MakeClerk|MakeRSM)\(`)
 )
+
+// lacksTest says whether a folder has tests, and none with this name. One without any is taken to be the course's.
+func lacksTest(folder, name string) bool {
+	hasTests := false
+	entries, _ := os.ReadDir(folder)
+	for _, entry := range entries {
+		if strings.HasSuffix(entry.Name(), "_test.go") {
+			hasTests = true
+			if text, _ := os.ReadFile(filepath.Join(folder, entry.Name())); strings.Contains(string(text), "func "+name) {
+				return false
+			}
+		}
+	}
+	return hasTests
+}
 
 // removeTester drops the tester's declarations, except those that the other code uses. They need packages that may not
 // be installed, and would double the time that a server takes to start.

@@ -37,8 +37,10 @@ type result struct {
 	// HasService says whether the repository has the key/value lab, in any state.
 	HasService bool `json:"hasService"`
 	// RejectsRepeats says whether that year's tester fails a server that applies an index again.
-	RejectsRepeats bool          `json:"rejectsRepeats"`
-	Service        *serviceFacts `json:"service,omitempty"`
+	RejectsRepeats bool `json:"rejectsRepeats"`
+	// LacksPaceTest says whether the package has tests, but not TestCount or, for the service, TestSpeed.
+	LacksPaceTest bool          `json:"lacksPaceTest"`
+	Service       *serviceFacts `json:"service,omitempty"`
 }
 
 func main() {
@@ -61,13 +63,13 @@ func (r *result) prepare(j job) error {
 	}
 	raftFolder, serviceFolder := folders[0], findService(folders[0])
 	r.HasService = serviceFolder != ""
-	checked := raftFolder
+	checked, paceTest := raftFolder, "TestCount"
 	if j.IsService {
 		if serviceFolder == "" {
 			return fmt.Errorf("No key/value lab was found next to %s. Expected a package such as kvraft or kvraft1 with "+
 				"func StartKVServer(servers []*labrpc.ClientEnd, …). Restore it from the course's repository.", named(raftFolder))
 		}
-		checked = serviceFolder
+		checked, paceTest = serviceFolder, "TestSpeed"
 	} else {
 		serviceFolder = ""
 		for _, other := range folders[1:] {
@@ -75,6 +77,7 @@ func (r *result) prepare(j job) error {
 		}
 	}
 	r.Package = named(checked)
+	r.LacksPaceTest = lacksTest(checked, paceTest)
 	m, err := load(raftFolder, serviceFolder)
 	if err != nil {
 		return err
@@ -119,8 +122,8 @@ func (r *result) compile(b build) error {
 		return err
 	}
 	if b.IsService {
-		return errors.New("The lab cannot follow this service, although it compiles. This is no verdict on it, and " +
-			"--part snapshots still checks your Raft. The lab's copy has these errors:\n" + string(rejected))
+		return errors.New("The lab cannot follow this service, although it compiles. This is no verdict on it. " +
+			"The lab's copy has these errors:\n" + string(rejected))
 	}
 	r.Unsupported["interleavings"] = "the lab could not instrument this code"
 	r.Notes = append(r.Notes, "The lab could not instrument this code, so goroutines do not stall and notes have no lines:\n"+string(rejected))
