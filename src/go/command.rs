@@ -151,7 +151,11 @@ impl Go {
             return Ok(None);
         }
         let built = toolchain.build(self, true).map_err(|why| {
-            format!("{}\nNothing was checked. --part {} checks Raft without the service.", why.trim_end(), raft.part.word())
+            format!(
+                "{}\nNothing was checked. --part {} checks Raft without the service.",
+                why.trim_end(),
+                raft.part.word()
+            )
         })?;
         if let Some(why) = built.missing.get(&Part::Kv) {
             report.unimplemented.insert(Part::Kv, why.clone());

@@ -6,7 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::error::{FormError, HISTORY_BYTES_MAX, shown};
-use super::jepsen::{Entry, EntryKind, FUNCTIONS, NEMESIS, NIL, STAMP_FIELDS, Skipped, Stamp, Value, entries, unfinished_line};
+use super::jepsen::{
+    Entry, EntryKind, FUNCTIONS, NEMESIS, NIL, STAMP_FIELDS, Skipped, Stamp, Value, entries, unfinished_line,
+};
 
 /// A client history that was read from a file.
 #[derive(Clone, Debug)]

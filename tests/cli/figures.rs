@@ -198,7 +198,10 @@ fn any_other_body_beside_a_file_is_refused() {
         let output = render_story("body-ignored", "", body);
         let said = errors(&output);
         assert_eq!(output.status.code(), Some(2), "{said}");
-        assert!(said.contains(&format!("page.md:{line}: Beside “src”, the body of a block can only have tables")), "{said}");
+        assert!(
+            said.contains(&format!("page.md:{line}: Beside “src”, the body of a block can only have tables")),
+            "{said}"
+        );
     }
 }
 

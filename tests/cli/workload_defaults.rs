@@ -185,3 +185,19 @@ fn code_that_cannot_do_what_it_says_does_not_pass() {
         assert_ends(&call_in(&root, UNTIL_FOUND), 2, &[text, "FAILED"]);
     }
 }
+
+#[test]
+fn a_test_whose_long_runs_all_outgrow_the_observer_is_undecided() {
+    let observer = |kept: usize| {
+        format!(
+            "{ANYTHING}, history: {{ seen: [] }},
+            observe(h, event) {{ if (event.type === 'request') h.seen = [...h.seen, 'x'.repeat(30000)].slice(-{kept}); }}"
+        )
+    };
+    let test = |kept| {
+        let root = project("outgrown", &server("take: () => 1", &observer(kept), ""), None);
+        call_in(&root, "test mine.js --threads 1 --time-limit 5s")
+    };
+    assert_ends(&test(1000), 1, &["UNDECIDED", "less in the history of “observe”"]);
+    assert_ends(&test(1), 0, &[]);
+}

@@ -57,7 +57,8 @@ pub fn read_asked_with(
     if !lines.iter().any(|line| cut(line).as_deref() == Some("check")) {
         return Ok((read_with(registry, text, None)?, None));
     }
-    let mine: Vec<_> = lines.iter().filter_map(|(number, text)| Line::cut(Some(*number), text)).filter(is_asked).collect();
+    let mine: Vec<_> =
+        lines.iter().filter_map(|(number, text)| Line::cut(Some(*number), text)).filter(is_asked).collect();
     let scenario = read_with(registry, &without_check_lines(text), None)?;
     let vocabulary = Vocabulary::of(scenario.info()?);
     let mut asked = CheckLines::default();

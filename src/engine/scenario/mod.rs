@@ -118,7 +118,9 @@ pub use run::{Remarks, measure_fully, without_impossible_actions};
 pub(crate) use run::{Run, measure_strictly, play_judged};
 pub use script_cursor::{Next, ScriptCursor};
 pub(crate) use stored::restore_action;
-pub use stored::{DEEDS, RestoredScript, is_stored, restore_failure, restore_script_with, restore_words, settings_with};
+pub use stored::{
+    DEEDS, RestoredScript, is_stored, restore_failure, restore_script_with, restore_words, settings_with,
+};
 pub use tables::is_table_line;
 pub(crate) use tables::{MARKS, PlannedTable, TableTime};
 pub use unmatched::unmatched_values;

@@ -109,7 +109,7 @@ impl Reason {
             Self::Unconfirmed => "Search for that property alone, with “find --property”, and with the default rules.",
             Self::NothingChecked => "Declare a property or a proof, and do not exclude it in the workload.",
             Self::GaveUp => {
-                "Let the model cover every request, and keep fewer requests open; “run” says why it gave up."
+                "Keep fewer requests open, or less in the history of “observe”; “run” says why it gave up."
             }
             Self::StrayAnswer => "Send the result back to the node that was asked, and reply there.",
             Self::Unanswered => "Reply to each request, and let the workload send one that a node accepts.",

@@ -18,7 +18,6 @@ export function withoutChecker(isOwnPlugin) {
     details: [],
     property: null,
     script: null,
-    warning: null,
   };
   return {
     /** @param {import('../../engine/shapes.js').ObservedRun} run */
