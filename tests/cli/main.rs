@@ -291,10 +291,11 @@ fn help_version_and_rules_are_printed() {
 /// The counterexample is a scenario that fails without the rule and holds with it.
 #[test]
 fn a_counterexample_is_a_scenario_that_the_rule_fixes() {
-    let output = call(&["find", "--protocol", "raft", "--off", "vote_once", "--timers", "2"]);
+    let output = call(&["find", "--protocol", "raft", "--off", "vote_once", "--from", "paper", "--timers", "2"]);
     let script = out(&output);
     assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
-    assert!(script.starts_with("# election_safety is violated after 6 steps. This is the shortest"), "{script}");
+    let summary = script.lines().next().unwrap_or_default();
+    assert!(summary.contains("other rules off, election_safety is violated after 6 steps. This is the"), "{script}");
     assert!(script.contains("\nrules      ladder paper -vote_once\n"), "{script}");
     assert!(script.contains("\ntitle      Without vote_once: election_safety breaks\n"), "{script}");
     assert_eq!(script.lines().filter(|line| line.starts_with("at ")).count(), 6, "{script}");

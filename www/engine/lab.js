@@ -221,7 +221,7 @@ async function openWith(script, options) {
     parseMoment: (text) => loaded.glue.parseMoment(text),
     nextTrial: loaded.glue.nextTrial,
     ...queries(core),
-    ...(isChecked && { writtenTables: () => checkedTables(core) }),
+    ...(isChecked ? { writtenTables: () => checkedTables(core) } : {}),
     ...explaining(core, plugin?.tools),
     ...actions(drive, endMs),
     compute(conditions) {

@@ -22,7 +22,9 @@ export function alsoNeeded(needs) {
   const isCounted = needs.length - settings.length > NAMED_MAX;
   const switches = STATES.flatMap(([sign, state]) => {
     const ids = idsOf(needs, sign);
-    return isCounted && ids.length > 0 ? `${count(ids.length, 'other rule')} ${state}` : ids.map((id) => `${id} ${state}`);
+    return isCounted && ids.length > 0
+      ? `${count(ids.length, 'other rule')} ${state}`
+      : ids.map((id) => `${id} ${state}`);
   });
   return needs.length > 0 ? `, with ${list([...switches, ...settings])}` : '';
 }

@@ -47,6 +47,7 @@ eachBrowser.short(
   'the shortest counterexample without a rule is found, played, and fixed by the rule',
   async ({ open }) => {
     const page = await openPanel(open, 'vote_once');
+    await page.select('#checker-from', 'paper');
     await page.click('#find');
     await page.waitForSelector('.checker-result li');
     await page.waitForSelector('.checker-form .main-button:not([disabled])');
@@ -96,6 +97,7 @@ eachBrowser.short(
 
 eachBrowser.slow('a counterexample can be compared with the fixed run and turned into a mission', async ({ open }) => {
   const page = await openPanel(open, 'vote_once');
+  await page.select('#checker-from', 'paper');
   await search(page);
   await page.locator('.checker-buttons button:nth-child(2)').click();
   await until(page, (element) => (element.lab?.status().branches.length ?? 0) > 1);

@@ -117,7 +117,7 @@ webkitTest('the checker finds a failure, which is played and explained', async (
   });
   assert.ok(hiddenPx <= 0, `a number field hides ${hiddenPx} px of its largest value`);
   await page.click('#find');
-  await page.see('.checker-result', 'Shortest counterexample: 6 steps');
+  await page.see('.checker-result', 'Shortest counterexample: 10 steps');
   await page.see('.checker-chain .is-turn');
   await page.screenshot('checker');
   await page.click('.checker-result .main-button');
