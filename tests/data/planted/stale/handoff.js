@@ -59,4 +59,6 @@ export default {
     },
   },
   linearizable: { model: 'register', ignore: ['move'] },
+  // It never repeats Moved, so the register is gone if that is lost.
+  workload: { endsWithProof: false },
 };
