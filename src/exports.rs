@@ -40,10 +40,6 @@ mod wasm_step {
     }
 
     fn start_built_in(module: &str, config: &str) -> Result<Stepped, String> {
-        #[cfg(feature = "watercraft")]
-        if module == <consensus_lab_watercraft::Group as consensus_lab_api::view::Fields>::KEY {
-            return start::<consensus_lab_watercraft::Group>(config, None);
-        }
         crate::protocol::visit(module, Start(config)).ok_or_else(|| format!("This module does not have “{module}”."))?
     }
 

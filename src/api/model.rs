@@ -320,6 +320,11 @@ pub trait Presentation: Model {
     /// # Errors
     /// A message that says what was expected.
     fn read_request(rules: &Self::Rules, words: &[&str], roster: &Roster) -> Result<Self::Request, String>;
+    /// See [`RequestFormat::read_text`](crate::view::RequestFormat::read_text).
+    ///
+    /// # Errors
+    /// A message that says what was expected.
+    fn read_text(rules: &Self::Rules, text: &str, roster: &Roster) -> Result<Self::Request, String>;
     /// See [`Narrator::narrate`](crate::view::Narrator::narrate).
     fn narrate(note: &Self::Note, state: Option<&Self::State>, roster: &Roster) -> Narration;
     /// See [`Narrator::outranks`](crate::view::Narrator::outranks).
@@ -367,6 +372,9 @@ impl<P: Describe> Presentation for P {
     }
     fn read_request(_: &P::Rules, words: &[&str], roster: &Roster) -> Result<P::Request, String> {
         P::REQUESTS.read_request(words, roster)
+    }
+    fn read_text(_: &P::Rules, text: &str, roster: &Roster) -> Result<P::Request, String> {
+        P::REQUESTS.read_text(text, roster)
     }
     fn narrate(note: &P::Note, state: Option<&P::State>, roster: &Roster) -> Narration {
         P::NOTES.narrate(note, state, roster)

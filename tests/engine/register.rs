@@ -75,7 +75,7 @@ fn versions_can_be_switched_while_the_register_is_in_use() {
     );
 }
 
-/// Far more changes of each key than the workload makes, and also under `keep-first` and with the settings of `joinGroup`.
+/// Far more changes of each key than the workload makes, and also under `keep-first` and with short ticks.
 fn busy_run(seed: u64) -> String {
     const NODES: [&str; 4] = ["a", "b", "c", "d"];
     let mut random = seed + 1;

@@ -179,6 +179,10 @@ impl<P: Describe> DynProtocol for Adapter<P> {
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String> {
         P::REQUESTS.read_request(words, roster).map(Value::new::<P, _>)
     }
+
+    fn read_text(&self, text: &str, roster: &Roster) -> Result<Value, String> {
+        P::REQUESTS.read_text(text, roster).map(Value::new::<P, _>)
+    }
     fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Narration {
         P::NOTES.narrate(note.get::<P, _>(), state.map(|state| state.get::<P, _>()), roster)
     }

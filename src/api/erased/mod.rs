@@ -84,6 +84,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn health(&self, cluster: ClusterView<'_, Erased>, in_flight: InFlight<'_>) -> Option<Assessment>;
     fn warnings(&self, rules: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning>;
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String>;
+    fn read_text(&self, text: &str, roster: &Roster) -> Result<Value, String>;
     fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Narration;
     fn outranks(&self, later: &Value, first: &Value) -> bool;
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str>;
@@ -265,6 +266,12 @@ impl Presentation for Erased {
             loaded.check_request(words, roster)?;
         }
         rules.switches.protocol().read_request(words, roster)
+    }
+    fn read_text(rules: &Rules, text: &str, roster: &Roster) -> Result<Value, String> {
+        if let Some(loaded) = &rules.info.loaded {
+            loaded.check_request(&Vec::from_iter(text.split_whitespace()), roster)?;
+        }
+        rules.switches.protocol().read_text(text, roster)
     }
     fn narrate(note: &Value, state: Option<&Memory>, roster: &Roster) -> Narration {
         note.protocol().narrate(note, state, roster)

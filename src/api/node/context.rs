@@ -50,6 +50,9 @@ pub struct Context<P: Model> {
     pub clock: Option<(u64, u64)>,
     /// What the node's own clock shows at that time.
     pub local_clock: LocalClock,
+    /// Whether the node serves a program, or replays the recording of one that did. A protocol may then have larger
+    /// limits, and answer later than a table can wait for.
+    pub is_real_time: bool,
     /// In real time, the id of the request that the step handles.
     #[serde(skip)]
     pub request_id: RequestId,
@@ -118,6 +121,7 @@ impl<P: Model> Context<P> {
             disk_generation: 0,
             clock: None,
             local_clock: LocalClock::EXACT,
+            is_real_time: false,
             request_id: RequestId::NONE,
             may_send_ids: false,
         }
@@ -139,6 +143,7 @@ impl<P: Model> Context<P> {
             disk_generation,
             clock,
             local_clock,
+            is_real_time: self.is_real_time,
             request_id,
             may_send_ids: false,
         }

@@ -69,6 +69,7 @@ impl<P: Protocol> Driver<P> {
                 local_clock: super::LocalClock::EXACT,
                 request_id: super::RequestId::NONE,
                 may_send_ids: false,
+                is_real_time: false,
                 me,
                 roster: Arc::clone(&roster),
                 cluster: Arc::clone(&cluster),

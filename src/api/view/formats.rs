@@ -137,6 +137,14 @@ pub trait RequestFormat<P: Protocol> {
     /// A message that says what was expected.
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<P::Request, String>;
 
+    /// Parses a request that a program sends to a real-time node. Its spaces may be data.
+    ///
+    /// # Errors
+    /// A message that says what was expected.
+    fn read_text(&self, text: &str, roster: &Roster) -> Result<P::Request, String> {
+        self.read_request(&Vec::from_iter(text.split_whitespace()), roster)
+    }
+
     /// Formats a request in script syntax. The inverse of [`read_request`](Self::read_request).
     fn write_request(&self, request: &P::Request, _roster: &Roster) -> String {
         debug_text(request)

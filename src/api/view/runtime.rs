@@ -38,6 +38,10 @@ pub struct RuntimeTraits {
     pub reads: &'static [&'static str],
     /// The verbs whose text may have several words, so that its spaces are data.
     pub text_verbs: Vec<&'static str>,
+    /// The verbs whose requests may have any text, within the protocol's own limits.
+    pub raw_verbs: &'static [&'static str],
+    /// The column that lists the members, if they can be removed. One that is removed may return without its store.
+    pub members_column: Option<&'static str>,
     /// A request whose text is limited, because a longer one would be cut.
     pub text_limit: Option<TextLimit>,
     /// Set if a node does not know the members from its start.

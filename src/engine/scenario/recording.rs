@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use consensus_lab_api::checksum::Checksum;
+use percent_encoding::percent_decode_str;
 
 use super::act::read_line;
 use super::diagnostic::{Diagnostic, quoted};
@@ -24,7 +25,9 @@ pub(super) const MARK: &str = "> ";
 /// Its first line starts with this, and continues with the format and the lab's version.
 const HEAD: &str = "> recording ";
 /// Each format has all lines of those before it. Its number also stands for the rules and the states of the protocols.
-const FORMAT_MAX: u32 = 3;
+const FORMAT_MAX: u32 = 4;
+/// The first format whose recordings have all of today's rules.
+const FORMAT_WITH_ALL_RULES: u32 = 3;
 /// The line of the action with which a run begins to follow its recording.
 pub(super) const FOLLOW_LINE: &str = "follow recording";
 
@@ -48,7 +51,7 @@ impl Scenario {
                 format!("The recording has format {}, but this version reads up to {FORMAT_MAX}.", quoted(format));
             return Err(Diagnostic::at_line(*number, message));
         };
-        if format < FORMAT_MAX {
+        if format < FORMAT_WITH_ALL_RULES {
             let later = rules_after_recording(format, self.module, vocabulary);
             self.switches = later.into_iter().map(|rule| (rule, false)).chain(self.switches.iter().copied()).collect();
         }
@@ -196,10 +199,15 @@ fn resolve<P: Presentation>(world: &World<P>, line: &str, is_request: bool) -> O
     let recording = &world.following()?.recording;
     let members = world.recorded_names();
     if is_request {
-        let words: Vec<&str> = line.split_whitespace().collect();
-        let [request @ .., "at", name] = &words[..] else { return None };
-        P::info(world.rules()).check_request(request, members).ok()?;
-        let request = P::read_request(world.rules(), request, members).ok()?;
+        let (text, name) = line.rsplit_once(" at ")?;
+        let request = match text.strip_prefix('%') {
+            _ if !recording.has_real_time_steps() => {
+                P::read_request(world.rules(), &Vec::from_iter(text.split_whitespace()), members)
+            }
+            Some(encoded) => P::read_text(world.rules(), &percent_decode_str(encoded).decode_utf8().ok()?, members),
+            None => P::read_text(world.rules(), text, members),
+        };
+        let request = request.ok()?;
         return Some(Action::Request { node: members.find(name)?, request });
     }
     let mut action = read_line(world, &restore_action(world, line)).ok()?;

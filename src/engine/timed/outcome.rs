@@ -108,9 +108,7 @@ impl Reason {
             Self::NoQuorum => "Only the invariants were tested. Play more seeds, or use “--faults churn-10s”.",
             Self::Unconfirmed => "Search for that property alone, with “find --property”, and with the default rules.",
             Self::NothingChecked => "Declare a property or a proof, and do not exclude it in the workload.",
-            Self::GaveUp => {
-                "Keep fewer requests open, or less in the history of “observe”; “run” says why it gave up."
-            }
+            Self::GaveUp => "Keep fewer requests open, or less in the history of “observe”; “run” says why it gave up.",
             Self::StrayAnswer => "Send the result back to the node that was asked, and reply there.",
             Self::Unanswered => "Reply to each request, and let the workload send one that a node accepts.",
             Self::NoProgress => "Send that request in a script with the same network, and see why it is not done.",

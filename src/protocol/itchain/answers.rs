@@ -6,6 +6,8 @@ use crate::ledger::transaction::{ARGUMENTS_MAX, TRANSACTION_BYTES_MAX, Transacti
 use crate::node::{NodeId, Roster};
 
 pub const POOL_IS_FULL: &str = "The pool is full: wait until a block has taken some of its transactions.";
+pub const NOT_IN_A_BLOCK: &str = "the transaction is in no block yet";
+pub const ID_IS_TAKEN: &str = "another transaction is stored under its id";
 pub const CLOSED: &str = "the connection is closed";
 pub const TAMPERED: &str = "the stored block is changed";
 pub const EQUIVOCATES: &str = "it will send conflicting proposals";

@@ -182,6 +182,17 @@ pub struct TxPool {
     pub serial: u64,
     /// Whether the batch timer is running.
     pub is_batching: bool,
+    /// In real time, the requests whose transactions are in no block yet.
+    pub(crate) clients: SortedMap<TransactionId, WaitingClient>,
+}
+
+/// A request that is answered with its transaction's outcome.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(crate) struct WaitingClient {
+    pub request: crate::message::Request,
+    pub call: crate::ledger::transaction::Call,
+    #[serde(skip)]
+    pub id: crate::node::Ignored<crate::node::RequestId>,
 }
 
 /// One attempt to agree on a block.

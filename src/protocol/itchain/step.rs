@@ -127,7 +127,7 @@ fn from_disk(ctx: &Context<ItChain>, disk: &Durable) -> State {
     let mut state = State {
         gateway: Gateway { networks: Networks::from_disk(ctx, disk), ..Gateway::default() },
         peers: Peers::new(ctx.me),
-        txpool: TxPool { pool: SortedMap::new(), serial: disk.serial, is_batching: false },
+        txpool: TxPool { clients: SortedMap::new(), pool: SortedMap::new(), serial: disk.serial, is_batching: false },
         consensus: Consensus::default(),
         blockchain: Blockchain { chain: disk.chain.clone(), ..Blockchain::default() },
         ivm: WorldState::default(),

@@ -72,7 +72,8 @@
 //!
 //! | what | rules | handler |
 //! |---|---|---|
-//! | The log holds commands for a key-value store, including compare-and-set. | | `storage::store::execute` |
+//! | The log holds commands for a key-value store, including compare-and-set and deletion. | | `storage::store::execute` |
+//! | In real time, the store is larger, and notices a reused serial number. | | `clients::client::extend_store` |
 //! | The answer to a forwarded request is relayed, or times out. | | `clients::client::handle_client_response`, `clients::client::handle_forward_timeout` |
 //! | A former leader tells its clients that the outcome is unknown. | | `clients::answers::give_up_pending` |
 //! | A leader counts its own entries only once its disk has them. | | `replication::commit::handle_log_persisted` |
@@ -174,6 +175,9 @@ impl Protocol for Raft {
 
     fn start(ctx: &Context<Self>, disk: &Persistent, out: &mut Effects<Self>) -> State {
         let mut state = State::new(ctx, disk);
+        if ctx.is_real_time {
+            out.apply(Applied::values_of(&state.store));
+        }
         if !state.membership().contains(ctx.me) && !state.may_campaign(ctx.me) {
             out.note(Note::WaitsToBeAdded);
             return state;
@@ -199,6 +203,7 @@ impl Protocol for Raft {
             }
             Event::Connected { .. } | Event::Disconnected { .. } => out.note(Note::HasNoConnections),
         }
+        transfer::confirm(state, out);
     }
 
     fn encode(message: &Message) -> Option<Vec<u8>> {

@@ -189,6 +189,8 @@ pub struct State {
     pub forwarded: SortedMap<u64, LocalClient>,
     /// The target of the leadership transfer in progress.
     pub transfer: Option<NodeId>,
+    /// In real time, the target of the latest transfer, and the client that waits for it to lead.
+    pub(crate) transfer_client: Option<Box<(NodeId, Origin)>>,
     /// Whether the node ignores elections because it recently heard from a leader or, as leader, from a majority.
     pub is_sticky: bool,
     /// The snapshot being received.
@@ -238,6 +240,7 @@ impl State {
             tickets: disk.tickets.max(u64::from(ctx.disk_generation) * TICKETS_PER_DISK),
             forwarded: SortedMap::new(),
             transfer: None,
+            transfer_client: None,
             is_sticky: false,
             incoming: None,
             changing: None,
@@ -308,7 +311,11 @@ impl State {
         self.commit_index = self.commit_index.max(last.index);
         let snapshot = Arc::new(snapshot);
         if is_ahead {
-            out.apply(Applied::Snapshot(Arc::clone(&snapshot)));
+            out.apply(if ctx.is_real_time {
+                Applied::values_of(&self.store)
+            } else {
+                Applied::Snapshot(Arc::clone(&snapshot))
+            });
         }
         save_log(ctx, out, || Write::Snapshot { snapshot: Arc::clone(&snapshot), base });
         self.snapshot = Some(snapshot);

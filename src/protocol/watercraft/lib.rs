@@ -56,7 +56,7 @@
 //!
 //! This module dispatches events, and `dispatch` the messages among them. All changes to the peer table and the host go
 //! through `peers::members`. Handlers record their decisions as notes. `wire` has the bytes of a message over
-//! sockets. `group` adapts the protocol for `joinGroup`, and `presentation` has the tables,
+//! sockets. `presentation` has the tables,
 //! the sentences and the words of scripts.
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
@@ -66,7 +66,6 @@ use consensus_lab_api::{collections, node, view};
 mod addresses;
 mod disk;
 mod dispatch;
-mod group;
 mod hosts;
 mod message;
 mod note;
@@ -96,7 +95,6 @@ pub use state::{Role, State};
 
 use addresses::address::Address;
 use addresses::{address_book, redial};
-pub use group::Group;
 pub use message::User;
 pub use note::Note;
 use peers::{connect, members};
@@ -131,6 +129,7 @@ impl Protocol for WaterCraft {
             state.client.boot = Boot::Restarted;
         }
         state.client.starts = Starts::read(disk);
+        state.register = disk.saved_register();
         out.set_timer(Timer::Tick, ctx.params.step());
         if let Some(contact) = contact {
             address_book::remember(&mut state, contact, out);
@@ -146,6 +145,7 @@ impl Protocol for WaterCraft {
     }
 
     fn on_event(ctx: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {
+        let digest_before = state.register.digest();
         members::apply_policy(ctx, state, out);
         replication::apply_rule(ctx, state, out);
         if let Event::Connected { peer, over } | Event::Disconnected { peer, over } = event {
@@ -163,6 +163,9 @@ impl Protocol for WaterCraft {
             Event::Request(request) => user::handle_request(ctx, state, request, out),
         }
         updates::advance(ctx, state, out);
+        if ctx.is_real_time && state.register.digest() != digest_before {
+            out.save(Write::register(&state.register));
+        }
     }
 
     fn encode(message: &Message) -> Option<Vec<u8>> {

@@ -180,6 +180,7 @@ pub enum Timer {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[expect(missing_docs, reason = "each variant's doc describes its fields")]
 #[non_exhaustive]
+#[repr(isize)]
 pub enum Request {
     /// Broadcast a text through the host.
     Send { text: String },
@@ -191,12 +192,9 @@ pub enum Request {
     Set { key: String, value: String },
     /// Delete a key of the shared register.
     Delete { key: String },
-    /// A set or a deletion by `joinGroup`, which has larger limits and waits for a host.
-    Change { id: u64, key: String, value: Option<String> },
-    /// An update in a script: append a word to the value of a key.
-    Append { key: String, word: String },
-    /// An update by `joinGroup`, computed from the node's present value. If it goes stale, it is repeated with its id.
-    Update { id: u64, key: String, value: Option<String> },
+    /// An update: append a word to the value of a key.
+    // The ids of writers in stored runs come from a request's hash, which includes this number.
+    Append { key: String, word: String } = 6,
 }
 
 impl Request {
@@ -205,10 +203,7 @@ impl Request {
         match self {
             Self::Set { key, value } => Some((key, Some(value))),
             Self::Delete { key } => Some((key, None)),
-            Self::Change { key, value, .. } => Some((key, value.as_deref())),
-            Self::Send { .. } | Self::SendTo { .. } | Self::Dial { .. } | Self::Append { .. } | Self::Update { .. } => {
-                None
-            }
+            Self::Send { .. } | Self::SendTo { .. } | Self::Dial { .. } | Self::Append { .. } => None,
         }
     }
 }

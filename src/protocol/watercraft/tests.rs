@@ -486,7 +486,7 @@ proptest! {
         events in proptest::collection::vec(event(), 1..80),
     ) {
         let mut ctx = context(rules, policies[0], contact);
-        let (mut state, _) = crate::node::start(&ctx, &crate::Durable { addresses: remembered.into_iter().collect(), starts: 0 });
+        let (mut state, _) = crate::node::start(&ctx, &crate::Durable { addresses: remembered.into_iter().collect(), ..Default::default() });
         assert_invariants(&ctx, &state);
         let half = events.len() / 2;
         for (place, event) in events.into_iter().enumerate() {

@@ -1,4 +1,4 @@
-//! The parts of messages are serialized as tuples. The names of their fields would be much of a group's packets, and of the
+//! The parts of messages are serialized as tuples. The names of their fields would be much of a node's packets, and of the
 //! code that reads them.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

@@ -66,6 +66,11 @@ impl Recording {
         }
     }
 
+    /// Whether its nodes knew that they ran in real time. Up to format 3, they took the simulator's steps.
+    pub fn has_real_time_steps(&self) -> bool {
+        self.format >= 4
+    }
+
     /// The names of the nodes that have appeared so far.
     pub fn cast(&self) -> MutexGuard<'_, Roster> {
         self.cast.lock().unwrap_or_else(PoisonError::into_inner)

@@ -76,7 +76,6 @@ struct Typed<P: Describe> {
     timers: Vec<(P::Timer, String, Delay)>,
     has_checksums: bool,
     has_notes: bool,
-    has_long_requests: bool,
 }
 
 /// Starts a node from its configuration as JSON.
@@ -84,6 +83,7 @@ pub fn start<P: Describe>(config: &str, plugin: PluginInfo<'_>) -> Result<Steppe
     let config: Config = from_json("The configuration", config)?;
     let mut ctx = settings::context::<P>(&config, plugin)?;
     ctx.may_send_ids = true;
+    ctx.is_real_time = true;
     let mut disk = P::Durable::default();
     for (index, record) in config.disk.iter().enumerate() {
         disk.restore(from_json(&format!("Record {} of the disk", index + 1), record)?, ctx.me);
@@ -97,7 +97,6 @@ pub fn start<P: Describe>(config: &str, plugin: PluginInfo<'_>) -> Result<Steppe
         timers: Vec::new(),
         has_checksums: config.has_checksums,
         has_notes: config.has_notes,
-        has_long_requests: config.has_long_requests,
     };
     // A node has to start even if its disk is full.
     let Outcome { output, failure } = node.finish(effects, Cause { is_start: true, ..Cause::default() });
@@ -219,18 +218,18 @@ impl<P: Describe> Typed<P> {
     }
 
     fn request(&self, text: &str) -> Result<P::Request, String> {
-        if text.len() > LINE_BYTES_MAX && !self.has_long_requests {
+        let verb = text.split_whitespace().next().unwrap_or_default();
+        if text.len() > LINE_BYTES_MAX && !P::REAL_TIME.runtime_traits(&self.ctx.params).raw_verbs.contains(&verb) {
             return Err(format!("A request has at most {LINE_BYTES_MAX} bytes."));
         }
-        let words: Vec<&str> = text.split_whitespace().collect();
         let forms = self.plugin.as_ref().map_or(P::REQUESTS.requests(), |info| info.requests);
         let mut verbs: Vec<&str> = forms.iter().map(|form| form.verb).collect();
         verbs.dedup();
-        position("request", words.first().copied().unwrap_or_default(), &verbs)?;
+        position("request", verb, &verbs)?;
         if let Some(info) = &self.plugin {
-            info.check_request(&words, &self.ctx.roster)?;
+            info.check_request(&Vec::from_iter(text.split_whitespace()), &self.ctx.roster)?;
         }
-        P::REQUESTS.read_request(&words, &self.ctx.roster)
+        P::REQUESTS.read_text(text, &self.ctx.roster)
     }
 
     /// Applies a step's effects to the disk and the timers, and describes them.

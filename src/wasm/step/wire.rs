@@ -26,9 +26,6 @@ pub struct Config {
     pub has_notes: bool,
     /// Whether a step may change a node that has no copy, which is faster. A panic then destroys the node.
     pub is_in_place: bool,
-    /// Whether a request may be longer than a script's line. The protocol then has limits of its own.
-    #[serde(default)]
-    pub has_long_requests: bool,
 }
 
 /// An event. The fields that its kind does not have are empty.

@@ -159,7 +159,7 @@ fn consume(component: Component, ctx: &Context<ItChain>, state: &mut State, topi
         (Component::Blockchain, Topic::MessageReceive { from, message }) => {
             blockchain::receive(ctx, state, *from, message, bus);
         }
-        (Component::Ivm, Topic::BlockCommitted(block)) => ivm::committed(state, block, bus),
+        (Component::Ivm, Topic::BlockCommitted(block)) => ivm::committed(ctx, state, block, bus),
         _ => {}
     }
 }

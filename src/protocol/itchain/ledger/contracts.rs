@@ -42,13 +42,13 @@ pub struct WorldState {
 }
 
 impl WorldState {
-    /// Executes a block's transactions in order and returns how many failed. A failure does not affect the others.
-    pub fn execute(&mut self, block: &Block) -> usize {
+    /// Executes a block's transactions in order and returns those that failed. A failure does not affect the others.
+    pub fn execute(&mut self, block: &Block) -> Vec<(TransactionId, ContractError)> {
         let failures = self.apply(block);
         self.failures.extend(&failures);
         let surplus = self.failures.len().saturating_sub(FAILURES_MAX);
         self.failures.drain(..surplus);
-        failures.len()
+        failures
     }
 
     /// Executes a block's transactions, and returns all that failed without remembering them.

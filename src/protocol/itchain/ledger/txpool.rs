@@ -7,13 +7,14 @@ use crate::agreement::membership;
 use crate::bus::Bus;
 use crate::bus::topic::Topic;
 use crate::message::{LIST_MAX, Message, Request, Timer};
-use crate::node::{Context, Delay, NodeId};
+use crate::node::{Answer, Context, Delay, Ignored, NodeId};
 use crate::note::Note;
 use crate::params::Engine;
-use crate::state::{POOL_MAX, Pooled, State};
+use crate::state::{POOL_MAX, Pooled, State, WaitingClient};
 use crate::{ItChain, answers};
 
 use super::block::{BLOCK_TRANSACTIONS_MAX, Block};
+use super::contracts::ContractError;
 use super::disk::Write;
 use super::transaction::{Call, Transaction, TransactionId};
 
@@ -22,7 +23,7 @@ const RESEND_BATCHES: u8 = 5;
 
 const _: () = assert!(POOL_MAX <= LIST_MAX, "a whole pool fits into one message");
 
-/// Creates a transaction from a client's call and replies with its id.
+/// Creates a transaction from a client's call and replies with its id: at once, or in real time when a block has it.
 pub fn create(ctx: &Context<ItChain>, state: &mut State, request: &Request, call: &Call, bus: &mut Bus<'_>) {
     if let Err(why) = call.check() {
         bus.out().refuse(request.clone(), answers::transaction_error(why));
@@ -43,7 +44,37 @@ pub fn create(ctx: &Context<ItChain>, state: &mut State, request: &Request, call
     bus.out().save(Write::Serial(id.serial));
     bus.note(Note::Creates(id));
     bus.publish(Topic::TransactionCreated(Transaction { id, call: call.clone() }));
-    bus.out().done(request.clone(), answers::format_transaction_id(id, &ctx.roster));
+    if !ctx.is_real_time {
+        return bus.out().done(request.clone(), answers::format_transaction_id(id, &ctx.roster));
+    }
+    // Without the rule `keep_until_commit`, transactions can leave the pool and get lost.
+    if txpool.clients.len() >= POOL_MAX
+        && let Some(oldest) = txpool.clients.first().map(|(id, _)| *id)
+        && let Some(client) = txpool.clients.remove(&oldest)
+    {
+        bus.out().reply_to(client.id.0, client.request, Answer::unknown(answers::NOT_IN_A_BLOCK));
+    }
+    let client = WaitingClient { request: request.clone(), call: call.clone(), id: Ignored(ctx.request_id) };
+    txpool.clients.insert(id, client);
+}
+
+/// Answers the clients whose transactions a block has executed, with these failures.
+pub fn answer_clients(
+    ctx: &Context<ItChain>,
+    state: &mut State,
+    block: &Block,
+    failures: &[(TransactionId, ContractError)],
+    bus: &mut Bus<'_>,
+) {
+    for Transaction { id, call } in block.transactions.iter() {
+        let Some(client) = state.txpool.clients.remove(id) else { continue };
+        let answer = match failures.iter().find(|(failed, _)| failed == id) {
+            _ if client.call != *call => Answer::failed(answers::ID_IS_TAKEN),
+            Some((_, why)) => Answer::failed(answers::failure(*why)),
+            None => Answer::Done(answers::format_transaction_id(*id, &ctx.roster)),
+        };
+        bus.out().reply_to(client.id.0, client.request, answer);
+    }
 }
 
 /// Adds a transaction to the pool, unless it is a duplicate or the pool is full.

@@ -11,7 +11,7 @@ use crate::state::State;
 use crate::view::{Evidence, NodeView, Receipt, RequestInfo};
 use crate::{ItChain, answers};
 
-/// A node answers with the transaction's id as soon as it has pooled it.
+/// A simulated node answers with the transaction's id as soon as it has pooled it.
 pub fn request_info(request: &Request, node: Option<&NodeView<'_, ItChain>>) -> Option<RequestInfo> {
     let Request::Invoke(call) = request else { return None };
     let mut info = RequestInfo::new(call_label(call), "stored");
@@ -34,7 +34,7 @@ pub fn evidence(receipt: &Receipt, state: &State) -> Evidence {
             Some(why) => Evidence::Failed(answers::failure(why).to_owned()),
             None => Evidence::Settled,
         },
-        Some(_) => Evidence::Displaced("another transaction is stored under its id".to_owned()),
+        Some(_) => Evidence::Displaced(answers::ID_IS_TAKEN.to_owned()),
         None if pooled.is_some_and(|pooled| pooled.transaction == *transaction) => Evidence::Held,
         None => Evidence::Absent,
     }

@@ -161,7 +161,6 @@ impl RealTime<ItChain> for Runtime {
         RuntimeTraits { peers, ..RuntimeTraits::default() }
     }
 
-    /// It answers every request in the step that receives it.
     fn keeps_request_ids(&self, _: &State) -> bool {
         true
     }

@@ -212,6 +212,15 @@ impl<P: Describe> RequestFormat<Socketed<P>> for Requests {
         }
     }
 
+    fn read_text(&self, text: &str, roster: &Roster) -> Result<Request<P>, String> {
+        let words = Vec::from_iter(text.split_whitespace());
+        if words.first().is_some_and(|verb| script::VERBS.contains(verb)) {
+            RequestFormat::<Socketed<P>>::read_request(self, &words, roster)
+        } else {
+            P::REQUESTS.read_text(text, roster).map(Request::Inner)
+        }
+    }
+
     fn request_in_words(&self, request: &Request<P>, roster: &Roster) -> Option<String> {
         match request {
             Request::Net(order) => narration::order_in_words(order, roster),

@@ -57,6 +57,7 @@ pub fn applied(Pending { term, origin }: &Pending, entry: &Entry, outcome: Outco
             }
             Answer::failed(&why)
         }
+        Outcome::Reused => Answer::failed("the client has used this serial number for another command"),
         Outcome::Overtaken => Answer::unknown("the client has already sent a later command"),
         Outcome::NoSession => refusal(origin, "unknown client: its first serial number must be 1"),
         Outcome::Crowded => Answer::failed(&format!(

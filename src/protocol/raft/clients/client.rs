@@ -14,10 +14,12 @@ use crate::replication::send::broadcast;
 use crate::replication::snapshot;
 use crate::state::{Origin, PENDING_MAX, Role, State};
 use crate::storage::disk::Write;
-use crate::storage::entry::{ClientSession, Command, Entry, is_short};
+use crate::storage::entry::{ClientSession, Command, Entry, WORD_CHARS_MAX};
 use crate::storage::log::LOG_ENTRIES_MAX;
+use crate::storage::store::KEYS_MAX;
 
 use super::answers::{refuse, reply};
+use super::limits::{Limits, check};
 use super::reads;
 
 type Ctx = Context<Raft>;
@@ -25,7 +27,7 @@ type Out = Effects<Raft>;
 
 /// Handles a client request, received directly or forwarded by another node.
 pub fn handle_request(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: &mut Out) {
-    if let Err(why) = check(&request) {
+    if let Err(why) = check(&request, Limits::of(ctx)) {
         out.note(Note::BadRequest);
         return reply(origin, Answer::failed(why), out);
     }
@@ -52,41 +54,6 @@ pub fn handle_request(ctx: &Ctx, state: &mut State, origin: Origin, request: Req
     }
 }
 
-/// Validates a request.
-///
-/// # Errors
-/// A message that describes the problem.
-pub fn check(request: &Request) -> Result<(), &'static str> {
-    let is_valid_string = |word: &str| !word.is_empty() && is_short(word);
-    let is_session = |session: Option<&ClientSession>| {
-        session.is_none_or(|session| is_valid_string(&session.client) && session.serial > 0)
-    };
-    let is_valid = match request {
-        Request::Write { command, session } => {
-            let is_command = match command {
-                Command::Write { key, value } => {
-                    key.as_ref().is_none_or(|key| is_valid_string(key)) && is_valid_string(value)
-                }
-                Command::Increase { key, .. } => is_valid_string(key),
-                Command::Noop | Command::Change(_) | Command::CompareAndSet { .. } => {
-                    return Err("A client cannot ask for that.");
-                }
-            };
-            is_command && is_session(session.as_ref())
-        }
-        Request::CompareAndSet { key, .. } if key.contains('=') => return Err("A key cannot contain “=”."),
-        Request::CompareAndSet { key, expected, value, session } => {
-            is_valid_string(key) && is_valid_string(expected) && is_valid_string(value) && is_session(session.as_ref())
-        }
-        Request::Read { key, session } => is_valid_string(key) && is_session(session.as_ref()),
-        Request::Change(Change::Replace { voters, .. }) if voters.is_empty() => {
-            return Err("A cluster needs at least one member.");
-        }
-        Request::Transfer { .. } | Request::Change(_) | Request::Compact { .. } => true,
-    };
-    if is_valid { Ok(()) } else { Err("Keys, values and clients' names have 1 to 40 characters.") }
-}
-
 fn write(ctx: &Ctx, state: &mut State, origin: Origin, entry: Entry, out: &mut Out) {
     if !ctx.rules.stores_writes() {
         out.note(Note::WriteVanishes);
@@ -99,7 +66,22 @@ fn write(ctx: &Ctx, state: &mut State, origin: Origin, entry: Entry, out: &mut O
     if state.log.len() as u64 >= LOG_ENTRIES_MAX || state.pending.len() >= PENDING_MAX {
         return refuse(origin, "the log is full, or too many requests are pending", out);
     }
+    if ctx.is_real_time {
+        extend_store(ctx, state, &entry, out);
+    }
     propose(ctx, state, Some(origin), entry, out);
+}
+
+/// Proposes [`Command::Extend`] ahead of the first entry that may depend on it.
+fn extend_store(ctx: &Ctx, state: &mut State, next: &Entry, out: &mut Out) {
+    let applied = state.store.applied_index();
+    let may_be_full =
+        state.store.key_count() as u64 + state.log.last_index().saturating_sub(applied) >= KEYS_MAX as u64;
+    let is_needed = may_be_full || next.session.is_some() || next.command.bytes() > 3 * WORD_CHARS_MAX;
+    let is_proposed = || state.log.iter_from(applied + 1).any(|(_, entry)| entry.command == Command::Extend);
+    if is_needed && !state.store.is_extended() && !is_proposed() {
+        propose(ctx, state, None, Entry::new(next.term, Command::Extend, None), out);
+    }
 }
 
 fn read(ctx: &Ctx, state: &mut State, origin: Origin, key: Arc<str>, out: &mut Out) {
@@ -117,8 +99,7 @@ fn transfer(ctx: &Ctx, state: &mut State, origin: Origin, to: NodeId, out: &mut 
     if to == ctx.me || !state.membership().votes(to) {
         return refuse(origin, "the target must be another voting member", out);
     }
-    transfer::begin(ctx, state, to, out);
-    reply(origin, Answer::Done("begun".to_owned()), out);
+    transfer::begin(ctx, state, origin, to, out);
 }
 
 fn change_members(ctx: &Ctx, state: &mut State, origin: Origin, change: Change, out: &mut Out) {

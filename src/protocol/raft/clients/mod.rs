@@ -2,5 +2,6 @@
 
 pub mod answers;
 pub mod client;
+pub mod limits;
 pub mod reads;
 pub mod response;

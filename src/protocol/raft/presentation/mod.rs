@@ -183,6 +183,10 @@ impl RequestFormat<Raft> for Requests {
         script::read(words, roster)
     }
 
+    fn read_text(&self, text: &str, roster: &Roster) -> Result<Request, String> {
+        script::read_text(text, roster)
+    }
+
     fn request_in_words(&self, request: &Request, roster: &Roster) -> Option<String> {
         Some(narration::request_in_words(request, roster))
     }
@@ -239,6 +243,8 @@ impl RealTime<Raft> for Runtime {
     fn runtime_traits(&self, _: &Params) -> RuntimeTraits {
         RuntimeTraits {
             reads: &["read"],
+            raw_verbs: &["write", "cas", "delete", "read"],
+            members_column: Some("members"),
             forward_timer: Some("answer:"),
             numbers_requests: true,
             ..RuntimeTraits::default()

@@ -417,6 +417,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
 pub(crate) fn request_in_words(request: &Request, roster: &Roster) -> String {
     match request {
         Request::Write { command: entry @ Command::Write { .. }, .. } => format!("write {}", command(entry)),
+        Request::Write { command: entry @ Command::Delete { .. }, .. } => command(entry),
         Request::Write { command: entry, .. } => format!("apply {}", command(entry)),
         Request::Read { key, .. } => format!("read {key}"),
         Request::Transfer { to } => format!("hand over to {}", roster.name(*to)),
@@ -434,6 +435,7 @@ fn command(command: &Command) -> String {
     match command {
         Command::Noop => "a no-op".to_owned(),
         Command::Change(_) => "a membership change".to_owned(),
+        Command::Extend => "the larger limits of real time".to_owned(),
         other => format_command(other),
     }
 }

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use crate::node::{NodeId, Roster};
 
-use crate::clients::client;
+use crate::clients::limits::{Limits, check};
 use crate::message::{Change, Request};
 use crate::storage::entry::{ClientSession, Command};
 
-const EXPECTED: &str = "Write “write 1”, “write x=1”, “write x+=1”, “cas x 1 2”, each with an optional \
+const EXPECTED: &str = "Write “write 1”, “write x=1”, “write x+=1”, “cas x 1 2”, “delete x”, each with an optional \
     client session like “as alice#1”, “read x”, “transfer to <node>”, “add <node>”, “learn <node>”, \
     “remove <node>”, “members <node>…”, “members <node>… | <learner>…”, “settle”, “compact” or \
     “compact up to <index>”.";
@@ -21,6 +21,46 @@ const LEARNERS_SEPARATOR: &str = "|";
 /// # Errors
 /// A message that describes the expected syntax.
 pub fn read(words: &[&str], roster: &Roster) -> Result<Request, String> {
+    read_within(words, roster, Limits::Simulated)
+}
+
+/// Parses a program's request. A write's value is all up to its session, and one of `cas` may have spaces within quotes.
+///
+/// # Errors
+/// As [`read`].
+pub fn read_text(text: &str, roster: &Roster) -> Result<Request, String> {
+    let words = match text.trim_start().split_once(char::is_whitespace) {
+        Some(("write", rest)) => words_of_write(rest.trim_start()),
+        Some(("cas", _)) => Some(split_outside_quotes(text))
+            .filter(|words| matches!(words[..], [_, _, _, _] | [_, _, _, _, "as", _]))
+            .unwrap_or_else(|| text.split_whitespace().collect()),
+        _ => text.split_whitespace().collect(),
+    };
+    read_within(&words, roster, Limits::RealTime)
+}
+
+fn words_of_write(rest: &str) -> Vec<&str> {
+    let is_session = |word: &str| !word.contains(char::is_whitespace) && parse_session(word).is_ok();
+    match rest.rsplit_once(" as ") {
+        Some((command, session)) if is_session(session) => vec!["write", command, "as", session],
+        _ if rest.is_empty() => vec!["write"],
+        _ => vec!["write", rest],
+    }
+}
+
+/// Splits at white space, except within the strings of JSON.
+fn split_outside_quotes(text: &str) -> Vec<&str> {
+    let mut is_quoted = false;
+    let mut is_escaped = false;
+    let is_separator = |character: char| {
+        is_quoted ^= character == '"' && !is_escaped;
+        is_escaped = character == '\\' && is_quoted && !is_escaped;
+        character.is_whitespace() && !is_quoted
+    };
+    text.split(is_separator).filter(|word| !word.is_empty()).collect()
+}
+
+fn read_within(words: &[&str], roster: &Roster, limits: Limits) -> Result<Request, String> {
     let node = |name: &str| roster.find(name).ok_or_else(|| format!("There is no node “{name}”."));
     let request = match words {
         ["write", command] => Request::Write { command: parse_command(command)?, session: None },
@@ -33,6 +73,10 @@ pub fn read(words: &[&str], roster: &Roster) -> Result<Request, String> {
         }
         ["cas", ..] => {
             return Err("Write a key, the expected value and the new value, like: cas x 1 2".to_owned());
+        }
+        ["delete", key] => Request::Write { command: Command::Delete { key: Arc::from(*key) }, session: None },
+        ["delete", key, "as", client] => {
+            Request::Write { command: Command::Delete { key: Arc::from(*key) }, session: Some(parse_session(client)?) }
         }
         ["read"] => Request::Read { key: Arc::from(Command::PLAIN_KEY), session: None },
         ["read", key] => Request::Read { key: Arc::from(*key), session: None },
@@ -62,7 +106,7 @@ pub fn read(words: &[&str], roster: &Roster) -> Result<Request, String> {
         },
         _ => return Err(EXPECTED.to_owned()),
     };
-    client::check(&request).map_err(str::to_owned)?;
+    check(&request, limits).map_err(str::to_owned)?;
     Ok(request)
 }
 
@@ -71,9 +115,13 @@ fn compare_and_set([key, expected, value]: [&str; 3], session: Option<ClientSess
 }
 
 fn parse_command(word: &str) -> Result<Command, String> {
+    if word.split('=').next().is_some_and(|key| key.len() < word.len() && key.contains(char::is_whitespace)) {
+        return Err("A key is one word, and “=” follows it directly.".to_owned());
+    }
     // The first “=” ends the key, so a value may contain “+=”.
     if let Some((key, by)) = word.split_once('=').and_then(|(left, by)| Some((left.strip_suffix('+')?, by))) {
-        let by = by.parse().map_err(|_| format!("“{by}” is not a valid increment: write a whole number."))?;
+        let by =
+            by.trim_end().parse().map_err(|_| format!("“{by}” is not a valid increment: write a whole number."))?;
         return Ok(Command::Increase { key: Arc::from(key), by });
     }
     Ok(match word.split_once('=') {
@@ -94,9 +142,10 @@ fn parse_session(word: &str) -> Result<ClientSession, String> {
 /// Formats a request; the inverse of [`read`].
 pub fn write(request: &Request, roster: &Roster) -> String {
     match request {
-        Request::Write { command, session: None } => format!("write {}", format_command(command)),
-        Request::Write { command, session: Some(session) } => {
-            format!("write {} as {}#{}", format_command(command), session.client, session.serial)
+        Request::Write { command, session } => {
+            let verb = if matches!(command, Command::Delete { .. }) { "" } else { "write " };
+            let session = session.as_ref().map(|it| format!(" as {}#{}", it.client, it.serial));
+            format!("{verb}{}{}", format_command(command), session.unwrap_or_default())
         }
         Request::CompareAndSet { key, expected, value, session: None } => format!("cas {key} {expected} {value}"),
         Request::CompareAndSet { key, expected, value, session: Some(session) } => {
@@ -129,6 +178,8 @@ pub fn format_command(command: &Command) -> String {
         Command::Increase { key, by } => format!("{key}+={by}"),
         Command::CompareAndSet { key, expected, value } => format!("{key}={expected}->{value}"),
         Command::Change(_) => "members".to_owned(),
+        Command::Delete { key } => format!("delete {key}"),
+        Command::Extend => "limits".to_owned(),
     }
 }
 
@@ -147,6 +198,8 @@ mod tests {
             "cas x 1 2",
             "cas x nothing 2 as alice#7",
             "read x",
+            "delete x",
+            "delete x as alice#2",
             "transfer to b",
             "add a",
             "learn b",
@@ -182,6 +235,28 @@ mod tests {
             "compact up to -1",
         ] {
             assert!(read(&line.split(' ').collect::<Vec<_>>(), &roster).is_err(), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_program_writes_any_text() {
+        let roster = roster_of(&["a"]);
+        let long = "é".repeat(16_000);
+        for value in ["", " a  b\n", "a=b+=c as d", "x as y#1 ", r#"{"title":"Buy \" milk"}"#, &long] {
+            for suffix in ["", " as alice#1"] {
+                let text = format!("write k={value}{suffix}");
+                let request = read_text(&text, &roster).expect(&text);
+                assert!(
+                    matches!(&request, Request::Write { command, .. } if *command == Command::write(Some("k"), value))
+                );
+                assert_eq!(write(&request, &roster), text);
+            }
+        }
+        let compared = read_text(r#"cas k "a \" b" {"c":"d as e#1"}"#, &roster);
+        assert_eq!(compared, Ok(compare_and_set(["k", r#""a \" b""#, r#"{"c":"d as e#1"}"#], None)));
+        assert_eq!(read_text(r#"cas k 5" 6""#, &roster), Ok(compare_and_set(["k", "5\"", "6\""], None)));
+        for text in ["write ", "write k=nothing", "cas k 1 nothing", "write a b=1", &format!("write k={long}x")] {
+            assert!(read_text(text, &roster).is_err(), "{text}");
         }
     }
 

@@ -364,6 +364,7 @@ pub static REQUESTS: &[RequestForm] = &[
         help: "Sets the key to the new value if it holds the expected one. A key without a value holds “nothing”.",
         example: "",
     },
+    RequestForm { verb: "delete", line: "delete {key}", title: "Delete", help: "Removes the key.", example: "" },
     RequestForm {
         verb: "transfer",
         line: "transfer to {node}",

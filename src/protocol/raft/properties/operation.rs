@@ -19,6 +19,7 @@ pub enum Operation {
     Write(Arc<str>),
     Increase(u32),
     CompareAndSet { expected: Arc<str>, value: Arc<str> },
+    Delete,
 }
 
 impl Sequential for Operation {
@@ -28,6 +29,7 @@ impl Sequential for Operation {
     fn step(&self, before: &Value, response: Option<&Response>) -> Option<Value> {
         let after = match self {
             Self::Read => before.clone(),
+            Self::Delete => None,
             Self::CompareAndSet { expected, .. } if text_of(before) != &**expected => {
                 return matches!(response, None | Some(Response::Mismatch | Response::Stored)).then(|| before.clone());
             }
@@ -47,7 +49,7 @@ impl Sequential for Operation {
     fn summary(&self, response: Option<&Response>) -> (Need, Effect) {
         let needs = |text: &str| Need::Label(label_of(text));
         let sets = |text: &str| Effect::Sets(label_of(text));
-        // No value is empty.
+        // No value is empty in the simulator.
         let impossible = || (needs(""), Effect::Nothing);
         match (self, response) {
             (Self::Read, Some(Response::Value(value))) => (needs(value), Effect::Nothing),
@@ -62,6 +64,7 @@ impl Sequential for Operation {
             {
                 impossible()
             }
+            (Self::Delete, _) => (Need::Nothing, sets(Answer::EMPTY)),
             (Self::Write(value), _) => (Need::Nothing, sets(value)),
             (Self::CompareAndSet { .. }, Some(Response::Stored)) => (Need::Unknown, Effect::Unknown),
             (Self::CompareAndSet { expected, value }, _) => (needs(expected), sets(value)),
@@ -92,6 +95,9 @@ pub fn parts(request: &Request) -> Option<(Arc<str>, Operation, Option<&ClientSe
         }
         Request::Write { command: Command::Increase { key, by }, session } => {
             Some((Arc::clone(key), Operation::Increase(*by), session.as_ref()))
+        }
+        Request::Write { command: Command::Delete { key }, session } => {
+            Some((Arc::clone(key), Operation::Delete, session.as_ref()))
         }
         Request::CompareAndSet { key, expected, value, session } => {
             let operation = Operation::CompareAndSet { expected: Arc::clone(expected), value: Arc::clone(value) };

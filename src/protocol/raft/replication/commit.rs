@@ -88,7 +88,7 @@ fn commit(ctx: &Ctx, state: &mut State, commit_index: Index, out: &mut Out) {
 pub fn apply(ctx: &Ctx, state: &mut State, out: &mut Out) {
     // The store may be shared with a snapshot, so avoid copying it unless there is something to apply.
     if state.store.applied_index() < state.commit_index {
-        apply_committed(state, out);
+        apply_committed(ctx, state, out);
     }
     reads::answer_confirmed(ctx, state, out);
     snapshot::take_if_due(ctx, state, out);
@@ -97,13 +97,15 @@ pub fn apply(ctx: &Ctx, state: &mut State, out: &mut Out) {
     }
 }
 
-fn apply_committed(state: &mut State, out: &mut Out) {
+fn apply_committed(ctx: &Ctx, state: &mut State, out: &mut Out) {
     let store = Arc::make_mut(&mut state.store);
     let mut was_deposed = false;
     while store.applied_index() < state.commit_index {
         let index = store.applied_index() + 1;
         let Some(entry) = state.log.get(index) else { break };
-        out.apply(Applied::Entry { index, entry: entry.clone() });
+        if !ctx.is_real_time {
+            out.apply(Applied::Entry { index, entry: entry.clone() });
+        }
         match state.pending.remove(&index) {
             None => store.apply_without_result(entry),
             Some(pending) => {
@@ -111,6 +113,11 @@ fn apply_committed(state: &mut State, out: &mut Out) {
                 let answer = applied(&pending, entry, store.apply(entry));
                 reply(pending.origin, answer, out);
             }
+        }
+        if ctx.is_real_time
+            && let Some(key) = entry.command.key()
+        {
+            out.apply(Applied::Change { index, key: key.into(), value: store.value(key).cloned() });
         }
     }
     if was_deposed {

@@ -98,11 +98,26 @@ impl SliceCache {
         match &self.0 {
             Some((read_first, read_max, entries)) if (*read_first, *read_max) == (first, max) => Arc::clone(entries),
             _ => {
-                let entries = log.from(first, max);
+                let entries = within_bytes(log.from(first, max));
                 self.0 = Some((first, max, Arc::clone(&entries)));
                 entries
             }
         }
+    }
+}
+
+/// The first entries, as far as they fit into one packet.
+fn within_bytes(entries: Arc<[Entry]>) -> Arc<[Entry]> {
+    /// It is far more than one entry has, and than the simulator's entries have together.
+    const BYTES_MAX: usize = 1_000_000;
+    let mut bytes = 0;
+    let excess = entries.iter().position(|entry| {
+        bytes += entry.command.bytes();
+        bytes > BYTES_MAX
+    });
+    match excess {
+        Some(count) => entries[..count].into(),
+        None => entries,
     }
 }
 

@@ -18,6 +18,9 @@ use super::catch_up;
 type Ctx = Context<Raft>;
 type Out = Effects<Raft>;
 
+/// At least one entry is applied between two snapshots for this many keys of an extended store.
+const KEYS_PER_ENTRY: u32 = 2;
+
 /// Takes a snapshot on request. The log keeps the entries after `up_to`.
 pub fn take(ctx: &Ctx, state: &mut State, origin: Origin, up_to: Option<Index>, out: &mut Out) {
     if !ctx.rules.compacts() {
@@ -40,7 +43,9 @@ pub fn take_if_due(ctx: &Ctx, state: &mut State, out: &mut Out) {
     let applied = state.store.applied_index().saturating_sub(state.log.base().index);
     let is_sending = || state.progress.values().any(|progress| progress.snapshot_offset.is_some());
     let is_early = ctx.buggify.takes("a snapshot is taken early", state.store.applied_index());
-    let compact_at = if is_early { 1 } else { ctx.params.compact };
+    // A snapshot costs as much as its store is large, so a large store takes them less often.
+    let for_size = if state.store.is_extended() { state.store.key_count() as u32 / KEYS_PER_ENTRY } else { 0 };
+    let compact_at = if is_early { 1 } else { ctx.params.compact.max(for_size) };
     if let Some(kept) = ctx.rules.kept_entries(applied, compact_at, is_sending) {
         compact(ctx, state, kept.max(catch_up::needed_entries(state)), out);
     }

@@ -51,6 +51,31 @@ pub enum Applied {
     },
     /// The leader's snapshot, which replaces everything applied so far.
     Snapshot(Arc<Snapshot>),
+    /// In real time, in place of an entry. Its JSON is documented for programs.
+    #[serde(rename = "change")]
+    Change {
+        /// The entry's index.
+        index: Index,
+        /// The key of its command.
+        key: Arc<str>,
+        /// What the key holds after it.
+        value: Option<Arc<str>>,
+    },
+    /// In real time, in place of a snapshot, and at each start. Its JSON is documented for programs.
+    #[serde(rename = "snapshot")]
+    Values {
+        /// The last index that was applied.
+        index: Index,
+        /// All keys with their values.
+        entries: Vec<(Arc<str>, Arc<str>)>,
+    },
+}
+
+impl Applied {
+    pub(crate) fn values_of(store: &Store) -> Self {
+        let entries = store.pairs().map(|(key, value)| (Arc::clone(key), Arc::clone(value))).collect();
+        Self::Values { index: store.applied_index(), entries }
+    }
 }
 
 /// A disk write. Its size does not depend on the length of the log.

@@ -10,8 +10,17 @@ use crate::members::membership::Membership;
 use crate::node::{NodeId, fingerprint_of};
 use crate::numbers::{TERM_MAX, Term};
 
-/// Maximum length of a key, a value or a client name, in characters.
+/// Maximum length of a client name in characters. The simulator limits keys and values to that too, so that they fit a table.
 pub const WORD_CHARS_MAX: usize = 40;
+/// Maximum size of a key in real time.
+pub const KEY_BYTES_MAX: usize = 1_000;
+/// Maximum size of a value in real time.
+pub const VALUE_BYTES_MAX: usize = 32_000;
+
+/// Whether a key and a value are within the limits of real time.
+pub fn fit(key: &str, value: &str) -> bool {
+    key.len() <= KEY_BYTES_MAX && value.len() <= VALUE_BYTES_MAX
+}
 
 /// Whether a key, value or client name is within [`WORD_CHARS_MAX`].
 pub fn is_short(word: &str) -> bool {
@@ -49,6 +58,14 @@ pub enum Command {
         /// The new value.
         value: Arc<str>,
     },
+    /// Removes a key.
+    Delete {
+        /// The key, which need not exist.
+        key: Arc<str>,
+    },
+    /// Gives the store the limits and checks of real time. As an entry, it takes effect at one index on all nodes, so
+    /// the earlier entries of a stored log keep their results.
+    Extend,
 }
 
 impl Command {
@@ -58,6 +75,25 @@ impl Command {
     /// Creates a [`Command::Write`].
     pub fn write(key: Option<&str>, value: &str) -> Self {
         Self::Write { key: key.map(Arc::from), value: Arc::from(value) }
+    }
+
+    /// The key that it may change.
+    pub fn key(&self) -> Option<&str> {
+        match self {
+            Self::Write { key, .. } => Some(key.as_deref().unwrap_or(Self::PLAIN_KEY)),
+            Self::Increase { key, .. } | Self::CompareAndSet { key, .. } | Self::Delete { key } => Some(key),
+            Self::Noop | Self::Change(_) | Self::Extend => None,
+        }
+    }
+
+    /// The size of its key and values.
+    pub(crate) fn bytes(&self) -> usize {
+        let values = match self {
+            Self::Write { value, .. } => value.len(),
+            Self::CompareAndSet { expected, value, .. } => expected.len() + value.len(),
+            _ => 0,
+        };
+        self.key().map_or(0, str::len) + values
     }
 }
 
@@ -125,6 +161,13 @@ impl From<Proposal> for (Command, Option<ClientSession>) {
     }
 }
 
+impl Proposal {
+    /// Tells a retry from another command with the same serial number.
+    pub(crate) fn digest(&self) -> u64 {
+        self.digest
+    }
+}
+
 // Equal proposals have equal digests.
 impl Hash for Proposal {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
@@ -141,11 +184,11 @@ impl Entry {
     /// Whether the entry is valid in a run with `nodes` nodes.
     pub fn is_sound(&self, nodes: usize) -> bool {
         let is_sound = match &self.command {
-            Command::Noop => true,
-            Command::Write { key, value } => key.as_deref().is_none_or(is_short) && is_short(value),
-            Command::Increase { key, .. } => is_short(key),
+            Command::Noop | Command::Extend => true,
+            Command::Write { key, value } => fit(key.as_deref().unwrap_or_default(), value),
+            Command::Increase { key, .. } | Command::Delete { key } => fit(key, ""),
             Command::Change(members) => members.is_sound(nodes),
-            Command::CompareAndSet { key, expected, value } => is_short(key) && is_short(expected) && is_short(value),
+            Command::CompareAndSet { key, expected, value } => fit(key, expected) && fit(key, value),
         };
         let is_named = self.session.as_ref().is_none_or(|session| is_short(&session.client));
         is_sound && is_named && self.term <= TERM_MAX

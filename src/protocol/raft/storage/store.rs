@@ -5,15 +5,19 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::entry::{ClientSession, Command, Entry, is_short};
+use super::entry::{ClientSession, Command, Entry, fit, is_short};
 use crate::collections::SortedMap;
 use crate::node::Answer;
 use crate::numbers::Index;
 
 /// Maximum number of keys in the store.
 pub const KEYS_MAX: usize = 64;
+/// The same after [`Command::Extend`].
+pub const EXTENDED_KEYS_MAX: usize = 2_000;
+/// Maximum size of all keys and values after [`Command::Extend`].
+pub const BYTES_MAX: usize = 1_200_000;
 /// Maximum number of parts in a snapshot of the store.
-pub const PARTS_MAX: usize = KEYS_MAX + CLIENTS_MAX;
+pub const PARTS_MAX: usize = EXTENDED_KEYS_MAX + CLIENTS_MAX + 1;
 /// Maximum number of client sessions. Sessions never expire, because a retry of an expired session's last command would
 /// be applied twice.
 pub const CLIENTS_MAX: usize = 64;
@@ -21,11 +25,11 @@ pub const CLIENTS_MAX: usize = 64;
 /// The result of applying a command.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Outcome {
-    /// The key was set.
+    /// The key was set or deleted.
     Holds {
         /// The key of the command.
         key: Arc<str>,
-        /// The key's new value.
+        /// The key's new value, or [`Answer::EMPTY`].
         value: Arc<str>,
     },
     /// The store is full.
@@ -43,6 +47,8 @@ pub enum Outcome {
     NoSession,
     /// The limit on client sessions has been reached.
     Crowded,
+    /// The client has used this serial number for another command.
+    Reused,
 }
 
 /// A client's session: the serial number and cached result of its last command.
@@ -58,6 +64,17 @@ pub struct Store {
     applied_index: Index,
     pairs: SortedMap<Arc<str>, Arc<str>>,
     clients: SortedMap<Arc<str>, Client>,
+    #[serde(default)]
+    extension: Option<Extension>,
+}
+
+/// What a store tracks after [`Command::Extend`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+struct Extension {
+    /// The size of all keys and values.
+    bytes: usize,
+    /// The digest of each client's last command.
+    digests: SortedMap<Arc<str>, u64>,
 }
 
 /// The unit in which a store is transferred in a snapshot.
@@ -67,23 +84,27 @@ pub enum Part {
     Pair(Arc<str>, Arc<str>),
     /// A client's name and session.
     Client(Arc<str>, Client),
+    /// The store is extended, and has these digests of its clients' last commands.
+    Extension(Vec<(Arc<str>, u64)>),
 }
 
 impl Part {
     /// Whether all strings in the part are within the length limit.
     pub fn is_sound(&self) -> bool {
         match self {
-            Part::Pair(key, value) => is_short(key) && is_short(value),
+            Part::Pair(key, value) => fit(key, value),
+            Part::Extension(digests) => digests.len() <= CLIENTS_MAX && digests.iter().all(|(name, _)| is_short(name)),
             Part::Client(name, client) => {
                 is_short(name)
                     && match &client.outcome {
-                        Outcome::Holds { key, value } => is_short(key) && is_short(value),
-                        Outcome::NoNumber { key } => is_short(key),
+                        Outcome::Holds { key, value } => fit(key, value),
+                        Outcome::NoNumber { key } => fit(key, ""),
                         Outcome::Full
                         | Outcome::Nothing
                         | Outcome::Overtaken
                         | Outcome::NoSession
-                        | Outcome::Crowded => true,
+                        | Outcome::Crowded
+                        | Outcome::Reused => true,
                     }
             }
         }
@@ -99,6 +120,16 @@ impl Store {
     /// All keys with their values.
     pub fn pairs(&self) -> impl Iterator<Item = (&Arc<str>, &Arc<str>)> {
         self.pairs.iter()
+    }
+
+    /// The number of keys.
+    pub fn key_count(&self) -> usize {
+        self.pairs.len()
+    }
+
+    /// Whether it has applied [`Command::Extend`].
+    pub fn is_extended(&self) -> bool {
+        self.extension.is_some()
     }
 
     /// The value of a key.
@@ -133,7 +164,11 @@ impl Store {
     fn apply_once(&mut self, session: &ClientSession, entry: &Entry) -> Outcome {
         let client = self.clients.get(&*session.client);
         match client.map(|client| (client.serial.cmp(&session.serial), client)) {
-            Some((Ordering::Equal, client)) => return client.outcome.clone(),
+            Some((Ordering::Equal, client)) => {
+                let digest = self.extension.as_ref().and_then(|it| it.digests.get(&*session.client));
+                let is_retry = digest.is_none_or(|digest| *digest == entry.digest());
+                return if is_retry { client.outcome.clone() } else { Outcome::Reused };
+            }
             Some((Ordering::Greater, _)) => return Outcome::Overtaken,
             Some((Ordering::Less, _)) => {}
             None if self.clients.len() >= CLIENTS_MAX => return Outcome::Crowded,
@@ -143,19 +178,23 @@ impl Store {
         let outcome = self.execute(entry, true).unwrap_or(Outcome::Nothing);
         let client = Client { serial: session.serial, outcome: outcome.clone() };
         self.clients.insert(Arc::clone(&session.client), client);
+        if let Some(extension) = &mut self.extension {
+            extension.digests.insert(Arc::clone(&session.client), entry.digest());
+        }
         outcome
     }
 
     /// The number of items that [`parts`](Self::parts) yields.
     pub fn parts_count(&self) -> usize {
-        self.pairs.len() + self.clients.len()
+        usize::from(self.is_extended()) + self.pairs.len() + self.clients.len()
     }
 
     /// Splits the store into parts; the inverse of [`from_parts`](Self::from_parts).
     pub fn parts(&self) -> impl Iterator<Item = Part> {
         let pairs = self.pairs.iter().map(|(key, value)| Part::Pair(Arc::clone(key), Arc::clone(value)));
         let clients = self.clients.iter().map(|(name, client)| Part::Client(Arc::clone(name), client.clone()));
-        pairs.chain(clients)
+        let digests = |it: &Extension| it.digests.iter().map(|(name, digest)| (Arc::clone(name), *digest)).collect();
+        self.extension.iter().map(digests).map(Part::Extension).chain(pairs).chain(clients)
     }
 
     /// Rebuilds a store from its parts. Keys and clients beyond the limits are dropped.
@@ -163,22 +202,36 @@ impl Store {
         let mut store = Self { applied_index, ..Self::default() };
         for part in parts {
             match part {
-                Part::Pair(key, value) if store.pairs.len() < KEYS_MAX => {
-                    store.pairs.insert(Arc::clone(key), Arc::clone(value));
-                }
+                Part::Extension(digests) => store.extend().digests = digests.iter().cloned().collect(),
+                Part::Pair(key, value) => _ = store.set(key, value, false),
                 Part::Client(name, client) if store.clients.len() < CLIENTS_MAX => {
                     store.clients.insert(Arc::clone(name), client.clone());
                 }
-                _ => {}
+                Part::Client(..) => {}
             }
         }
         store
+    }
+
+    fn extend(&mut self) -> &mut Extension {
+        let bytes = || self.pairs.iter().map(|(key, value)| key.len() + value.len()).sum();
+        self.extension.get_or_insert_with(|| Extension { bytes: bytes(), ..Extension::default() })
     }
 
     fn execute(&mut self, entry: &Entry, wants_result: bool) -> Option<Outcome> {
         let result = |outcome| wants_result.then_some(outcome);
         match &entry.command {
             Command::Noop | Command::Change(_) => result(Outcome::Nothing),
+            Command::Extend => {
+                self.extend();
+                result(Outcome::Nothing)
+            }
+            Command::Delete { key } => {
+                if let (Some(value), Some(extension)) = (self.pairs.remove(key), &mut self.extension) {
+                    extension.bytes = extension.bytes.saturating_sub(key.len() + value.len());
+                }
+                result(Outcome::Holds { key: Arc::clone(key), value: Answer::EMPTY.into() })
+            }
             Command::CompareAndSet { key, expected, value } => {
                 let held = self.value(key).map_or(Answer::EMPTY, |held| held);
                 if held == &**expected { self.set(key, value, wants_result) } else { result(Outcome::Nothing) }
@@ -196,12 +249,22 @@ impl Store {
     }
 
     fn set(&mut self, key: &Arc<str>, value: &Arc<str>, wants_result: bool) -> Option<Outcome> {
-        if let Some(held) = self.pairs.get_mut(key) {
-            *held = Arc::clone(value);
-        } else if self.pairs.len() < KEYS_MAX {
-            self.pairs.insert(Arc::clone(key), Arc::clone(value));
-        } else {
+        let has_room = self.pairs.len() < if self.is_extended() { EXTENDED_KEYS_MAX } else { KEYS_MAX };
+        let held = self.pairs.get_mut(key);
+        if held.is_none() && !has_room {
             return wants_result.then_some(Outcome::Full);
+        }
+        if let Some(extension) = &mut self.extension {
+            let freed = held.as_ref().map_or(0, |held| key.len() + held.len());
+            let bytes = extension.bytes.saturating_sub(freed).saturating_add(key.len() + value.len());
+            if bytes > BYTES_MAX {
+                return wants_result.then_some(Outcome::Full);
+            }
+            extension.bytes = bytes;
+        }
+        match held {
+            Some(held) => *held = Arc::clone(value),
+            None => _ = self.pairs.insert(Arc::clone(key), Arc::clone(value)),
         }
         wants_result.then(|| Outcome::Holds { key: Arc::clone(key), value: Arc::clone(value) })
     }
@@ -276,6 +339,30 @@ mod tests {
     }
 
     #[test]
+    fn an_extended_store_has_larger_limits_and_frees_what_is_deleted() {
+        let mut store = Store::default();
+        let mut apply = |command| store.apply(&entry(command, None));
+        let write = |key: usize, bytes| Command::write(Some(&format!("{key:04}")), &"x".repeat(bytes));
+        apply(write(0, 596));
+        apply(Command::Extend);
+        (1..EXTENDED_KEYS_MAX).for_each(|key| assert_ne!(apply(write(key, 596)), Outcome::Full));
+        assert_eq!([apply(write(0, 597)), apply(write(EXTENDED_KEYS_MAX, 0))], [Outcome::Full, Outcome::Full]);
+        apply(Command::Delete { key: "0001".into() });
+        assert_ne!(apply(write(EXTENDED_KEYS_MAX, 596)), Outcome::Full);
+        assert_eq!(Store::from_parts(store.applied_index(), &Vec::from_iter(store.parts())), store);
+    }
+
+    #[test]
+    fn an_extended_store_refuses_another_command_with_a_used_serial_number() {
+        let mut store = Store::default();
+        store.apply(&entry(Command::Extend, None));
+        let first = store.apply(&increase(Some(1)));
+        let mut store = Store::from_parts(store.applied_index(), &Vec::from_iter(store.parts()));
+        assert_eq!(store.apply(&entry(Command::Increase { key: "x".into(), by: 3 }, Some(1))), Outcome::Reused);
+        assert_eq!(store.apply(&increase(Some(1))), first);
+    }
+
+    #[test]
     fn from_parts_enforces_the_limits() {
         let pair = |number| Part::Pair(format!("k{number:03}").into(), "1".into());
         let client = Client { serial: 1, outcome: Outcome::Nothing };
@@ -287,7 +374,7 @@ mod tests {
 
     #[test]
     fn a_part_with_an_overlong_string_is_invalid() {
-        let (short, long): (Arc<str>, Arc<str>) = ("x".into(), "x".repeat(99).into());
+        let (short, long): (Arc<str>, Arc<str>) = ("x".into(), "x".repeat(32_001).into());
         let client = |name: &Arc<str>, outcome| Part::Client(Arc::clone(name), Client { serial: 1, outcome });
         let holds = |key: &Arc<str>, value: &Arc<str>| {
             let (key, value) = (Arc::clone(key), Arc::clone(value));

@@ -2,10 +2,15 @@
 
 mod stored;
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 
 use crate::collections::SortedSet;
+use crate::message::{Register, WholeCopy};
 use crate::node::{Disk, DiskRecord, NodeId};
+use crate::users::held::Held;
+use crate::versions::texts;
 
 /// The persistent part of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -14,9 +19,22 @@ pub struct Durable {
     pub addresses: SortedSet<NodeId>,
     /// The number of the last start that has written to the register, or 0.
     pub starts: u32,
+    /// The texts of its register. Only a real-time node saves them.
+    pub register: Arc<Register>,
 }
 
 impl Durable {
+    pub(crate) fn saved_register(&self) -> Held {
+        match texts::read_copy(Arc::clone(&self.register)) {
+            WholeCopy::Versioned(held) => held,
+            WholeCopy::Plain(entries) => {
+                let mut held = Held::default();
+                held.replace(entries);
+                held
+            }
+        }
+    }
+
     /// Whether it records no earlier start.
     pub(crate) fn is_empty(&self) -> bool {
         self.addresses.is_empty() && self.starts == 0
@@ -24,7 +42,7 @@ impl Durable {
 }
 
 /// A disk write.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Write {
     /// Adds an address.
     Remember(NodeId),
@@ -32,6 +50,14 @@ pub enum Write {
     Forget(NodeId),
     /// Records the number of this start.
     Started(u32),
+    /// Replaces the texts of the register, which has few keys.
+    Register(Arc<Register>),
+}
+
+impl Write {
+    pub(crate) fn register(held: &Held) -> Self {
+        Self::Register(texts::write_copy(&WholeCopy::of(held)))
+    }
 }
 
 impl Disk for Durable {
@@ -42,6 +68,7 @@ impl Disk for Durable {
             Write::Remember(node) => _ = self.addresses.insert(node),
             Write::Forget(node) => _ = self.addresses.remove(&node),
             Write::Started(number) => self.starts = number,
+            Write::Register(texts) => self.register = texts,
         }
     }
 

@@ -2,6 +2,7 @@
 //! has, are the bits of the number of starts in Gray code.
 
 use std::fmt;
+use std::sync::Arc;
 
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{MapAccess, SeqAccess, Visitor};
@@ -9,6 +10,7 @@ use serde::{Deserialize, Deserializer};
 
 use super::{Durable, Write};
 use crate::collections::SortedSet;
+use crate::message::Register;
 use crate::node::{Disk, NodeId};
 
 /// What a stored write means for a disk with this number of starts.
@@ -37,13 +39,14 @@ impl Durable {
 struct Fields {
     addresses: SortedSet<NodeId>,
     starts: u32,
+    register: Arc<Register>,
 }
 
 impl<'de> Deserialize<'de> for Durable {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         // Only stores are JSON, whose reader accepts a list for a struct. A worker gets the fields as bytes.
         if deserializer.is_human_readable() {
-            deserializer.deserialize_struct("Durable", &["addresses", "starts"], FieldsOrIds)
+            deserializer.deserialize_struct("Durable", &["addresses", "starts", "register"], FieldsOrIds)
         } else {
             Fields::deserialize(deserializer)
         }
@@ -85,9 +88,9 @@ mod tests {
         let writes = [Write::Remember(first), Write::Remember(second), Write::Forget(first), Write::Remember(third)];
         for (write, starts) in writes.into_iter().zip(1..) {
             disk.restore(DiskRecord::Write(write), NodeId(0));
-            assert_eq!(disk, Durable { addresses: SortedSet::new(), starts });
+            assert_eq!(disk, Durable { starts, ..Durable::default() });
         }
         disk.restore(DiskRecord::Write(Write::Remember(NodeId(2))), NodeId(0));
-        assert_eq!(disk, Durable { addresses: [NodeId(2)].into(), starts: 4 });
+        assert_eq!(disk, Durable { addresses: [NodeId(2)].into(), starts: 4, ..Durable::default() });
     }
 }

@@ -278,12 +278,11 @@ pub(crate) fn request_in_words(request: &Request, roster: &Roster) -> String {
         Request::Send { text } => format!("send “{text}” to the group"),
         Request::SendTo { to, text } => format!("send “{text}” to {}", roster.name(*to)),
         Request::Dial { to } => format!("dial {}", roster.name(*to)),
-        Request::Set { key, value } | Request::Change { key, value: Some(value), .. } => {
+        Request::Set { key, value } => {
             format!("set {key} to {value}")
         }
-        Request::Delete { key } | Request::Change { key, value: None, .. } => format!("delete {key}"),
+        Request::Delete { key } => format!("delete {key}"),
         Request::Append { key, word } => format!("append {word} to {key}"),
-        Request::Update { key, .. } => format!("update {key}"),
     }
 }
 

@@ -42,8 +42,6 @@ pub fn write(request: &Request, roster: &Roster) -> String {
         Request::Set { key, value } => format!("set {key} {value}"),
         Request::Delete { key } => format!("delete {key}"),
         Request::Append { key, word } => format!("append {key} {word}"),
-        Request::Update { id, .. } => format!("update {id}"),
-        Request::Change { id, .. } => format!("change {id}"),
     }
 }
 

@@ -2,7 +2,6 @@
 
 use crate::node::{NodeId, Roster};
 
-use super::limits::{GROUP_BYTES_MAX, GROUP_KEY_BYTES_MAX, GROUP_KEYS_MAX, GROUP_VALUE_BYTES_MAX};
 use crate::message::{KEY_CHARS_MAX, KEYS_MAX, TEXT_CHARS_MAX, VALUE_CHARS_MAX};
 
 /// Why a request is refused.
@@ -23,8 +22,6 @@ pub enum RequestError {
     NoVersions,
     UpdateWithoutVersions,
     Word,
-    GroupEntry,
-    GroupIsFull,
 }
 
 /// The result of a successful request.
@@ -54,12 +51,6 @@ pub fn refusal(why: RequestError, me: NodeId, roster: &Roster) -> String {
             "Appending needs the rules version_values and merge_registers.".to_owned()
         }
         RequestError::Word => format!("A word has 1 to {VALUE_CHARS_MAX} characters, and no “+”."),
-        RequestError::GroupEntry => {
-            format!("A key has at most {GROUP_KEY_BYTES_MAX} bytes, and a value {GROUP_VALUE_BYTES_MAX}.")
-        }
-        RequestError::GroupIsFull => {
-            format!("The group is full: it holds at most {GROUP_KEYS_MAX} keys and {GROUP_BYTES_MAX} bytes.")
-        }
         RequestError::Alone => format!("{me} has no peers to send to."),
         RequestError::Itself => format!("{me} cannot do this with itself. Name another node."),
         RequestError::NoSuchNode => "There is no such node.".to_owned(),

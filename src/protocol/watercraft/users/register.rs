@@ -18,9 +18,6 @@ use crate::state::{Role, State};
 use crate::users::answers::{RequestError, Success};
 use crate::versions::replication;
 
-/// A larger register is sent only if a ping shows that the copies differ. A script's register is smaller.
-const UNASKED_BYTES_MAX: usize = 16_000;
-
 /// Handles a member's request to set a key.
 pub fn handle_set(
     ctx: &Context<WaterCraft>,
@@ -105,10 +102,9 @@ pub fn merge_as_host(
     true
 }
 
-/// The whole register for a member that may lack it, unless it is unused or large.
+/// The whole register for a member that may lack it, unless it is unused.
 pub fn offer(state: &State) -> Option<Message> {
-    let is_offered = state.register.digest() != 0 && state.register.history.bytes <= UNASKED_BYTES_MAX;
-    is_offered.then(|| replication::whole(state))
+    (state.register.digest() != 0).then(|| replication::whole(state))
 }
 
 /// Sends a member the [`offer`].

@@ -19,10 +19,8 @@ pub fn handle_request(ctx: &Context<WaterCraft>, state: &mut State, request: Req
         Request::SendTo { to, text } => send_to_peer(ctx, state, *to, text, out).map(Some),
         Request::Dial { to } => dial_on_request(ctx, state, *to, out).map(Some),
         Request::Set { key, value } if !ctx.rules.has_versions() => request_set(ctx, state, key, value, out),
-        Request::Append { key, .. } | Request::Update { key, .. } => {
-            updates::submit(ctx, state, &request, key, out).map(|()| None)
-        }
-        Request::Set { .. } | Request::Delete { .. } | Request::Change { .. } => {
+        Request::Append { key, .. } => updates::submit(ctx, state, &request, key, out).map(|()| None),
+        Request::Set { .. } | Request::Delete { .. } => {
             let change = request.change().filter(|_| ctx.rules.has_versions()).ok_or(RequestError::NoVersions)?;
             client::submit(ctx, state, &request, change, out).map(|()| None)
         }

@@ -15,13 +15,12 @@ use super::replication;
 use super::starts::Starts;
 use super::updates::Updates;
 use crate::WaterCraft;
-use crate::message::{KEYS_MAX, Message, Request, Update};
+use crate::message::{KEYS_MAX, Message, Request};
 use crate::node::{Answer, Connection, Context, Effects, Ignored, NodeId, RequestId, fingerprint_of};
 use crate::note::Note;
 use crate::peers::members::send;
 use crate::state::{Role, State};
 use crate::users::answers::{RequestError, Success, success};
-use crate::users::limits::{GROUP_BYTES_MAX, GROUP_KEYS_MAX, GROUP_PENDING_MAX};
 use crate::users::pending::{PENDING_MAX, PING_TIMEOUTS_MAX, UNCONFIRMED, ping_timeout_ticks};
 
 /// What distinguishes this start of a node from its earlier ones with the same disk, without the rule `count_starts`.
@@ -36,13 +35,6 @@ pub enum Boot {
     Numbered(NodeId, Connection),
 }
 
-/// What a change adds to the register.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Growth {
-    keys: i64,
-    bytes: i64,
-}
-
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Waiting {
     /// `None` if the change only removes hidden values.
@@ -54,7 +46,8 @@ struct Waiting {
     first_serial: u64,
     /// The values that the host had before that change, and has kept.
     missed: Vec<ChangeId>,
-    growth: Growth,
+    /// By how many keys it grows the register.
+    growth: i64,
     /// The host that is expected to apply it.
     sent_to: Option<NodeId>,
     /// Ticks since the request.
@@ -74,8 +67,6 @@ pub struct Client {
     waiting: Vec<Waiting>,
     /// Whether the node has asked its host for the whole register since its last tick.
     pub awaits_copy: bool,
-    /// In a group, the updates that the current step has applied.
-    pub journal: Option<Vec<Update>>,
 }
 
 impl Client {
@@ -84,12 +75,6 @@ impl Client {
         let is_waiting = self.waiting.last().is_some_and(|last| last.change.value.as_deref() == Some(text));
         let is_applied = values.iter().any(|value| value.id == self.latest && *value.text == *text);
         (is_waiting || is_applied).then(|| self.latest.clone())
-    }
-
-    pub fn record(&mut self, update: &Update) {
-        if let Some(journal) = &mut self.journal {
-            journal.push(update.clone());
-        }
     }
 
     /// Notes which values a host has kept when it applied a change, if that is one of this node's.
@@ -113,7 +98,7 @@ impl Client {
 /// Accepts a request to set or delete a key. [`confirm`] answers it.
 ///
 /// # Errors
-/// A limit is reached, or a script's request has no host to go to. A group's request waits for one.
+/// A limit is reached, or the request has no host to go to.
 pub fn submit(
     ctx: &Context<WaterCraft>,
     state: &mut State,
@@ -122,7 +107,7 @@ pub fn submit(
     out: &mut Effects<WaterCraft>,
 ) -> Result<(), RequestError> {
     let growth = growth_of(state, key, value);
-    admit(ctx, state, request, growth)?;
+    admit(ctx, state, growth)?;
     let mut replaces = ids_of(state.register.values_of(key));
     let mut earlier = state.client.waiting.iter().map(|waiting| &waiting.change);
     replaces.extend(earlier.rfind(|change| change.key == key && change.value.is_some()).map(|set| set.id.clone()));
@@ -151,33 +136,22 @@ fn enqueue(ctx: &Context<WaterCraft>, state: &mut State, mut waiting: Waiting, o
     state.client.waiting.push(waiting);
 }
 
-pub fn growth_of(state: &State, key: &str, value: Option<&str>) -> Growth {
+pub fn growth_of(state: &State, key: &str, value: Option<&str>) -> i64 {
     let before =
         match state.client.waiting.iter().rfind(|waiting| waiting.request.is_some() && waiting.change.key == key) {
             Some(waiting) => waiting.change.value.as_deref(),
             None => state.register.get(key).map(String::as_str),
         };
-    let bytes = |value: Option<&str>| value.map_or(0, |value| (key.len() + value.len()) as i64);
-    Growth { keys: i64::from(value.is_some()) - i64::from(before.is_some()), bytes: bytes(value) - bytes(before) }
+    i64::from(value.is_some()) - i64::from(before.is_some())
 }
 
-pub fn admit(ctx: &Context<WaterCraft>, state: &State, request: &Request, growth: Growth) -> Result<(), RequestError> {
+pub fn admit(ctx: &Context<WaterCraft>, state: &State, growth: i64) -> Result<(), RequestError> {
     let waiting = &state.client.waiting;
-    let exceeds = |now: usize, max: usize, part: fn(Growth) -> i64| {
-        let promised: i64 = waiting.iter().map(|waiting| part(waiting.growth)).sum();
-        part(growth) > 0 && now as i64 + promised + part(growth) > max as i64
-    };
-    let exceeds_keys = |max| exceeds(state.register.len(), max, |growth| growth.keys);
-    if matches!(request, Request::Change { .. } | Request::Update { .. }) {
-        let exceeds_bytes = exceeds(state.register.history.bytes, GROUP_BYTES_MAX, |growth| growth.bytes);
-        if exceeds_bytes || exceeds_keys(GROUP_KEYS_MAX) {
-            return Err(RequestError::GroupIsFull);
-        }
-        return if waiting.len() < GROUP_PENDING_MAX { Ok(()) } else { Err(RequestError::TooManySets) };
-    }
+    let promised: i64 = waiting.iter().map(|waiting| waiting.growth).sum();
+    let is_full = growth > 0 && state.register.len() as i64 + promised + growth > KEYS_MAX as i64;
     match state.role(ctx.me) {
         Role::Joining => Err(RequestError::NotIntroduced),
-        _ if exceeds_keys(KEYS_MAX) => Err(RequestError::RegisterIsFull),
+        _ if is_full => Err(RequestError::RegisterIsFull),
         Role::Member if waiting.len() >= PENDING_MAX => Err(RequestError::TooManySets),
         Role::Member if state.connection(state.host).is_none() => Err(RequestError::NotConnected(state.host)),
         Role::Member | Role::Host => Ok(()),
@@ -221,13 +195,6 @@ pub fn confirm(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<W
         return;
     }
     let included: Vec<Waiting> = state.client.waiting.drain(..count).collect();
-    // A group's changes can queue for long on a slow link. While they advance, repeating them would only add to that.
-    if state.client.journal.is_some() {
-        for waiting in &mut state.client.waiting {
-            waiting.age = 0;
-            waiting.sent_at = 0;
-        }
-    }
     for mut waiting in included {
         let replaces = leftovers(&waiting, state.register.values_of(&waiting.change.key));
         let is_set = waiting.change.value.is_some();
@@ -241,7 +208,7 @@ pub fn confirm(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<W
         }
         if !replaces.is_empty() {
             waiting.change = Change { id: next_id(state), replaces, attempt: 0, value: None, ..waiting.change };
-            enqueue(ctx, state, Waiting { growth: Growth::default(), sent_to: None, ..waiting }, out);
+            enqueue(ctx, state, Waiting { growth: 0, sent_to: None, ..waiting }, out);
         }
     }
 }

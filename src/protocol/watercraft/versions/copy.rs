@@ -1,7 +1,5 @@
-//! How a versioned copy of the register is serialized in a message: as the [`texts`] of a group's store. A group sends
-//! only those pieces of a copy that the receiver's snapshot lacks (`www/runtime/group/copies.js`), so both must have
-//! the same form. The receiver checks the writers and values and derives the rest, so a peer cannot make it hold a
-//! digest or a size that is wrong.
+//! How a versioned copy of the register is serialized in a message: as its [`texts`]. The receiver checks the writers
+//! and values and derives the rest, so a peer cannot make it hold a digest or a size that is wrong.
 
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

@@ -9,11 +9,11 @@ use crate::note::Note;
 use crate::peers::members::{broadcast, send};
 use crate::state::{Role, State};
 use crate::users::held::Held;
-use crate::users::limits::{GROUP_BYTES_MAX, check_group_change};
+use crate::users::limits::is_within_limits;
 use crate::users::pending;
 
 /// Writers check the limits, so simultaneous changes can exceed them. At this size, a host takes only deletions.
-const BYTES_MAX: usize = 4 * GROUP_BYTES_MAX;
+const BYTES_MAX: usize = 1_000_000;
 
 /// Adds or drops the versions if the rule has been switched.
 pub fn apply_rule(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
@@ -39,7 +39,7 @@ pub fn handle_change(
     change: &Change,
     out: &mut Effects<WaterCraft>,
 ) {
-    if check_group_change(&change.key, change.value.as_deref()).is_err() {
+    if !is_within_limits(change) {
         out.note(Note::MakesNoSense(from));
     } else if state.role(ctx.me) != Role::Host {
         out.note(Note::IsNoHost(from));
@@ -74,7 +74,6 @@ pub fn publish(state: &mut State, by: NodeId, change: &Change, out: &mut Effects
         None => Note::KeepsKey { key, by },
     };
     let update = Update::Applied { base, change: change.clone(), missed };
-    state.client.record(&update);
     broadcast(state, &Message::Register(update), None, out);
     out.note(note);
 }
@@ -90,29 +89,25 @@ pub fn handle_register(
     match update {
         Update::Applied { base, change, missed } => {
             state.client.learn_missed(&change.id, missed);
-            if take_change(state, from, *base, change, out) {
-                state.client.record(update);
-            }
+            take_change(state, from, *base, change, out);
         }
         Update::Whole(copy) => {
             let Some(theirs) = copy.with_versions() else { return out.note(Note::MakesNoSense(from)) };
-            take_copy(ctx, state, from, copy, &theirs, out);
+            take_copy(ctx, state, from, &theirs, out);
         }
     }
     client::confirm(ctx, state, out);
 }
 
-/// Applies a host's change if this copy is the one to which the host applied it. Returns whether it is.
-fn take_change(state: &mut State, from: NodeId, base: u64, change: &Change, out: &mut Effects<WaterCraft>) -> bool {
+/// Applies a host's change if this copy is the one to which the host applied it.
+fn take_change(state: &mut State, from: NodeId, base: u64, change: &Change, out: &mut Effects<WaterCraft>) {
     let is_from_host = state.host == from;
     // A former host's last changes count too, but not those of a network that this one keeps apart from.
     let is_of_network = is_from_host || state.peer(from).is_some_and(|peer| !peer.is_stranger);
     if is_of_network && base == state.register.digest() {
         state.register.apply(change);
         out.note(Note::TakesRegister(from));
-        return true;
-    }
-    if is_from_host && !state.register.includes(&change.id) {
+    } else if is_from_host && !state.register.includes(&change.id) {
         out.note(Note::MissesChanges(from));
         if !std::mem::replace(&mut state.client.awaits_copy, true) {
             send(state, from, whole(state), out);
@@ -120,28 +115,20 @@ fn take_change(state: &mut State, from: NodeId, base: u64, change: &Change, out:
     } else {
         out.note(Note::IgnoresRegister(from));
     }
-    false
 }
 
 /// Merges the host's copy at a member, or a peer's at the host, and passes on what the other side lacks.
-fn take_copy(
-    ctx: &Context<WaterCraft>,
-    state: &mut State,
-    from: NodeId,
-    copy: &WholeCopy,
-    theirs: &Held,
-    out: &mut Effects<WaterCraft>,
-) {
+fn take_copy(ctx: &Context<WaterCraft>, state: &mut State, from: NodeId, theirs: &Held, out: &mut Effects<WaterCraft>) {
     if state.host == from {
         out.note(Note::TakesRegister(from));
         state.client.awaits_copy = false;
-        merge(state, theirs, copy);
+        merge(state, theirs);
         if state.register.digest() != theirs.digest() && send(state, from, whole(state), out) {
             out.note(Note::ReturnsKeys(from));
         }
     } else if state.role(ctx.me) != Role::Host || !state.knows(from) {
         out.note(Note::IgnoresRegister(from));
-    } else if merge(state, theirs, copy) {
+    } else if merge(state, theirs) {
         spread(state, from, out);
     } else if state.register.digest() != theirs.digest() && send(state, from, whole(state), out) {
         out.note(Note::RepeatsRegister(from));
@@ -159,7 +146,7 @@ pub fn handle_intro(
     out: &mut Effects<WaterCraft>,
 ) {
     let Some(theirs) = copy.with_versions() else { return out.note(Note::MakesNoSense(from)) };
-    if merge(state, &theirs, copy) && state.role(ctx.me) == Role::Host {
+    if merge(state, &theirs) && state.role(ctx.me) == Role::Host {
         spread(state, from, out);
     }
     client::confirm(ctx, state, out);
@@ -170,14 +157,13 @@ pub fn whole(state: &State) -> Message {
     Message::Register(Update::Whole(WholeCopy::of(&state.register)))
 }
 
-/// Merges `theirs`, which has arrived as `copy`. Returns whether a value has changed. News of the history alone can
+/// Merges a peer's copy. Returns whether a value has changed. News of the history alone can
 /// wait for the next ping.
-fn merge(state: &mut State, theirs: &Held, copy: &WholeCopy) -> bool {
+fn merge(state: &mut State, theirs: &Held) -> bool {
     let merged = state.register.merged(theirs);
     let is_news = merged.entries != state.register.entries;
     if merged.digest() != state.register.digest() {
         state.register = merged;
-        state.client.record(&Update::Whole(copy.clone()));
     }
     is_news
 }

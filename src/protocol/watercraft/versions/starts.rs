@@ -43,8 +43,8 @@ mod tests {
             let (mut starts, mut out) = (Starts::read(&disk), Effects::new());
             assert_eq!(starts.is_restart, number > 1);
             assert_eq!([starts.number(&mut out), starts.number(&mut out)], [number; 2]);
-            let [Effect::Save(write)] = Vec::from_iter(out)[..] else { panic!("expected one write") };
-            disk.apply(write);
+            let [Effect::Save(write)] = &Vec::from_iter(out)[..] else { panic!("expected one write") };
+            disk.apply(write.clone());
         }
     }
 }

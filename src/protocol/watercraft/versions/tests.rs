@@ -148,7 +148,10 @@ fn judge(confirmed: &str, shown: &str) -> &'static str {
     let mut changes = Changes::default();
     let mut before = '-';
     for value in confirmed.chars() {
-        let request = Request::Change { id: 0, key: "x".into(), value: copy(value).get("x").cloned() };
+        let request = match value {
+            '-' => Request::Delete { key: "x".into() },
+            _ => Request::Set { key: "x".into(), value: value.into() },
+        };
         changes.ask(NodeId(0), &request, Some(&copy(before)));
         changes.answer(NodeId(0), &request, &Answer::Done(String::new()));
         before = value;
@@ -184,13 +187,15 @@ fn the_observer_knows_when_its_records_are_incomplete() {
 #[test]
 fn the_hashes_in_the_ids_of_writers_keep_their_values() {
     let (key, value, node) = (String::from("k"), String::from("v"), NodeId(1));
-    let requests = [
+    // As an array with two further requests, which have the numbers 5 and 7.
+    let requests = (
+        5_usize,
         Request::Set { key: key.clone(), value: value.clone() },
         Request::Delete { key: key.clone() },
-        Request::Change { id: 1, key: key.clone(), value: Some(value.clone()) },
+        (5_isize, 1_u64, key.clone(), Some(value.clone())),
         Request::Append { key: key.clone(), word: value },
-        Request::Update { id: 1, key, value: None },
-    ];
+        (7_isize, 1_u64, key, None::<String>),
+    );
     let boots = [Boot::First, Boot::Restarted, Boot::Numbered(node, Connection { dialler: node, attempt: 2 })];
     assert_eq!(fingerprint_of(&(requests, boots)), 15_721_037_895_114_501_386);
 }

@@ -1,5 +1,5 @@
-//! Changes and copies of the register as texts. A group's store holds them in this form, and so do the bytes of a
-//! message over sockets. Both are stored formats, so the texts must not change.
+//! Changes and copies of the register as texts. A real-time node's store holds a copy in this form, and so do the bytes
+//! of a message over sockets. Both are stored formats, so the texts must not change.
 //!
 //! | what | key | text |
 //! |---|---|---|
@@ -74,7 +74,7 @@ pub fn read_set(key: &str, text: &str) -> Option<Message> {
     }
 }
 
-/// The texts of a `WC_REGISTER`, or of a write to a group's store.
+/// The texts of a `WC_REGISTER`.
 pub fn write_update(update: &Update) -> Arc<Register> {
     match update {
         Update::Applied { base, change, missed } => {
@@ -98,7 +98,7 @@ fn read_applied(texts: &Register) -> Option<Update> {
     Some(Update::Applied { base: head.word().parse().ok()?, change, missed: head.ids()? })
 }
 
-/// The texts of a whole copy, in a message or as a group's snapshot.
+/// The texts of a whole copy, in a message or in a store.
 pub fn write_copy(copy: &WholeCopy) -> Arc<Register> {
     let held = match copy {
         WholeCopy::Plain(entries) => return Arc::clone(entries),

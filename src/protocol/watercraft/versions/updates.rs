@@ -21,17 +21,8 @@ use crate::note::Note;
 use crate::peers::members::{broadcast, send};
 use crate::state::{Role, State};
 use crate::users::answers::{RequestError, Success, success};
-use crate::users::limits::{check_group_change, fits};
+use crate::users::limits::{fits, is_within_limits};
 use crate::users::pending::{PENDING_MAX, PING_TIMEOUTS_MAX, UNCONFIRMED, ping_timeout_ticks};
-
-/// The successful answer to a group's update.
-#[derive(Clone, Copy, Debug)]
-pub enum GroupOutcome {
-    /// The key has changed, so the group has to compute a new value.
-    Stale,
-    /// Which of the update's proposals was applied, from 0.
-    Applied { proposal_index: u64 },
-}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 enum Progress {
@@ -41,8 +32,6 @@ enum Progress {
     Own,
     AwaitsReceipt,
     HasReceipt,
-    /// The group is computing another value.
-    Stale,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -68,10 +57,10 @@ pub struct Updates {
     writer_count: u64,
 }
 
-/// Accepts an update, or a group's next value for a stale one. [`advance`] answers it.
+/// Accepts an update. [`advance`] answers it.
 ///
 /// # Errors
-/// A limit is reached, or a script's request has no host to go to.
+/// A limit is reached, or the request has no host to go to.
 pub fn submit(
     ctx: &Context<WaterCraft>,
     state: &mut State,
@@ -82,24 +71,13 @@ pub fn submit(
     if !ctx.rules.has_versions() {
         return Err(RequestError::UpdateWithoutVersions);
     }
-    let open = &mut state.client.updates.open;
-    let is_continued = |open: &Open| match (&open.request, request) {
-        (Request::Update { id, .. }, Request::Update { id: other, .. }) => id == other,
-        _ => false,
-    };
-    let earlier = open.iter().position(is_continued).map(|index| open.remove(index).proposal);
-    if open.len() >= PENDING_MAX {
+    if state.client.updates.open.len() >= PENDING_MAX {
         return Err(RequestError::TooManySets);
     }
     let value = value_of(state, request)?;
-    client::admit(ctx, state, request, client::growth_of(state, key, value.as_deref()))?;
-    let (after, last) = if let Some(Proposal { after, change, .. }) = earlier {
-        (after, change.id)
-    } else {
-        let last = take_writer(ctx, state, request, out);
-        (last.serial, last)
-    };
-    let proposal = propose(state, after, &last, key, value);
+    client::admit(ctx, state, client::growth_of(state, key, value.as_deref()))?;
+    let last = take_writer(ctx, state, request, out);
+    let proposal = propose(state, last.serial, &last, key, value);
     state.client.updates.is_used = true;
     let request_id = Ignored(ctx.request_id);
     let open = Open { request: request.clone(), request_id, proposal, progress: Progress::Unsent, age: 0 };
@@ -114,7 +92,6 @@ fn value_of(state: &State, request: &Request) -> Result<Option<Arc<str>>, Reques
             let value = counted::appended(state.register.get(key), word);
             if fits(&value, VALUE_CHARS_MAX) { Ok(Some(value.into())) } else { Err(RequestError::Value) }
         }
-        Request::Update { value, .. } => Ok(value.as_deref().map(Arc::from)),
         _ => Err(RequestError::Value),
     }
 }
@@ -148,7 +125,7 @@ fn propose(state: &State, after: u64, last: &ChangeId, key: &str, value: Option<
 
 /// Queues a member's proposal until this node may decide it.
 pub fn handle_proposal(state: &mut State, from: NodeId, proposal: Proposal, out: &mut Effects<WaterCraft>) {
-    if check_group_change(&proposal.change.key, proposal.change.value.as_deref()).is_err() {
+    if !is_within_limits(&proposal.change) {
         return out.note(Note::MakesNoSense(from));
     }
     state.client.updates.is_used = true;
@@ -200,17 +177,8 @@ fn advance_one(
     may_decide: bool,
     out: &mut Effects<WaterCraft>,
 ) -> Option<Answer> {
-    if open.progress == Progress::Stale {
-        return None;
-    }
-    let is_of_group = matches!(open.request, Request::Update { .. });
     if open.proposal.applied_in(&state.register).is_none() {
         if !open.proposal.has_seen(&state.register) {
-            if is_of_group {
-                open.progress = Progress::Stale;
-                out.reply_to(open.request_id.0, open.request.clone(), GroupOutcome::Stale.into());
-                return None;
-            }
             let Ok(value) = value_of(state, &open.request) else { return Some(Answer::unknown(UNCONFIRMED)) };
             let Proposal { after, change, .. } = &open.proposal;
             open.proposal = propose(state, *after, &change.id, &change.key, value);
@@ -225,7 +193,6 @@ fn advance_one(
         }
     }
     let applied = open.proposal.applied_in(&state.register)?;
-    let index = applied.serial - open.proposal.after - 1;
     if open.progress == Progress::Own {
         open.progress = Progress::AwaitsReceipt;
         open.age = 0;
@@ -234,9 +201,6 @@ fn advance_one(
     // Peers that stay silent for longer are beyond a partition.
     if open.progress == Progress::AwaitsReceipt && state.peers_len() > 0 && open.age <= ping_timeout_ticks(ctx) {
         return None;
-    }
-    if is_of_group {
-        return Some(GroupOutcome::Applied { proposal_index: index }.into());
     }
     let done = if state.host == ctx.me { Success::Set } else { Success::AskedHost(state.host) };
     Some(Answer::Done(success(done, ctx.me, &ctx.roster)))
@@ -258,8 +222,6 @@ pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wate
     for mut open in std::mem::take(&mut state.client.updates.open) {
         open.age += 1;
         match open.progress {
-            // Forgetting it would let the group's next value start a second update.
-            Progress::Stale => {}
             _ if open.age > PING_TIMEOUTS_MAX * timeout_ticks => {
                 give_up(open, out);
                 continue;
@@ -284,13 +246,4 @@ pub fn give_up_all(state: &mut State, out: &mut Effects<WaterCraft>) {
 fn give_up(open: Open, out: &mut Effects<WaterCraft>) {
     out.note(Note::GivesUpSet(open.proposal.change.key));
     out.reply_to(open.request_id.0, open.request, Answer::unknown(UNCONFIRMED));
-}
-
-impl From<GroupOutcome> for Answer {
-    fn from(outcome: GroupOutcome) -> Self {
-        Self::Done(match outcome {
-            GroupOutcome::Stale => "stale".to_owned(),
-            GroupOutcome::Applied { proposal_index } => proposal_index.to_string(),
-        })
-    }
 }
