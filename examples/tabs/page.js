@@ -10,7 +10,7 @@ import { peerjs } from './signalling.js';
 const CONNECTION = {
   online: 'Online.',
   'no-server': 'The signalling server is out of reach. The list works, but nobody else can join.',
-  offline: 'Offline. New items wait until this device is back.',
+  offline: 'Offline. Changes wait until this device reaches those that were here last.',
   left: 'This page has left the group. Reload it to join again.',
 };
 const RETRY_MS = 3000;
@@ -31,7 +31,7 @@ function showProblem({ kind, message, key, value }) {
 
 /** Whoever knows the id can join, so it is random. It is in the fragment, which no web server sees. */
 function chooseGroup() {
-  const drawn = Array.from(crypto.getRandomValues(new Uint32Array(4)), (part) => part.toString(36)).join('');
+  const drawn = Array.from(crypto.getRandomValues(new Uint32Array(4)), (part) => part.toString(16)).join('');
   const id = location.hash.slice(1) || localStorage.getItem('shopping-list') || drawn;
   localStorage.setItem('shopping-list', id);
   if (id === drawn) localStorage.setItem('own-shopping-list', id);
@@ -41,7 +41,7 @@ function chooseGroup() {
 
 /** A guest never starts an empty list of its own: it tries again until somebody who has the list is there. */
 async function join(id, isInvited) {
-  // A store needs HTTPS or localhost.
+  // Without this option, the values would be in databases with the default names. A store needs HTTPS or localhost.
   const store = isSecureContext ? (name) => indexedDbStore(`shopping-${id}-${name}`) : undefined;
   for (;;) {
     try {
@@ -60,6 +60,7 @@ function drawConnection(status) {
   const before = byId('connection').textContent;
   if (before === CONNECTION[status]) return;
   show('connection', CONNECTION[status]);
+  byId('take-over').hidden = status !== 'offline';
   const isBack = status === 'online' && before !== '';
   if (isBack && byId('status').textContent === outage) show('status');
 }
@@ -119,6 +120,7 @@ try {
   const group = await join(id, isInvited);
   group.subscribe(() => draw(group));
   draw(group);
+  byId('take-over').onclick = () => report(group.takeOver());
 
   const form = document.querySelector('form');
   const input = form.querySelector('input');

@@ -39,12 +39,47 @@ function watchChannels() {
   };
 }
 
-/** Runs in a page. */
-async function join(id, port, { hasStore, token, ...rest }) {
+/** Makes an id hard to guess. */
+export const secretOf = (id) => `${id}-6f1c0b52-93ad-4e78-b2c4-7d05e9a3f816`;
+
+/** Runs before a page's scripts. `cutOff` holds back what it sends to the peers with these names, and sends the rest. */
+function watchLinks() {
+  let names = [];
+  const held = [];
+  window.sendTo = (name, send) => (names.includes(name) ? held.push([name, send]) : send());
+  window.cutOff = (given) => {
+    names = given;
+    for (const [name, send] of held.splice(0)) window.sendTo(name, send);
+  };
+  const { postMessage } = BroadcastChannel.prototype;
+  BroadcastChannel.prototype.postMessage = function (packet) {
+    const pair = this.name.split(' ').at(-1).split(',');
+    const name = pair.find((one) => one !== JSON.parse(packet).from);
+    window.sendTo(name, () => postMessage.call(this, packet));
+  };
+}
+
+/** Runs in a page. Without a port, it joins as a tab. */
+async function join(id, secret, port, { hasStore, token, ...rest }) {
   const { indexedDbStore, joinGroup } = await import('/runtime/group.js');
   await import('/peerjs.js');
-  window.group = await joinGroup(id, {
-    peerjs: { Peer: window.Peer, options: { host: '127.0.0.1', port, ...(token && { token }) } },
+  function watch(channel) {
+    const send = channel.send.bind(channel);
+    channel.send = (text) => window.sendTo(channel.peer.at(-1), () => channel.open && send(text));
+    return channel;
+  }
+  class Peer extends window.Peer {
+    constructor(...given) {
+      super(...given);
+      this.on('connection', watch);
+    }
+    connect(...given) {
+      const channel = super.connect(...given);
+      return channel && watch(channel);
+    }
+  }
+  window.group = await joinGroup(secret, {
+    peerjs: port && { Peer, options: { host: '127.0.0.1', port, ...(token && { token }) } },
     store: hasStore ? (name) => indexedDbStore(`${id}-${name}`) : undefined,
     onProblem: (problem) => window.problems.push(problem),
     ...rest,
@@ -77,10 +112,11 @@ async function uplinkTo(port) {
   return { port: proxy.address().port, set, close: () => proxy.close() && set('cut') };
 }
 
-async function openDevice(browser, url, uplink, errors) {
-  const page = await (await browser.createBrowserContext()).newPage();
+async function openDevice(context, url, uplink, errors) {
+  const page = await context.newPage();
   page.on('pageerror', (error) => errors.push(error.message));
   await page.evaluateOnNewDocument(watchChannels);
+  await page.evaluateOnNewDocument(watchLinks);
   await page.goto(`${url}style.css`, { timeout: 0 });
   const session = await page.createCDPSession();
   const stallChannels = () => page.evaluate(() => Object.assign(window, { held: [] }) && null);
@@ -126,14 +162,18 @@ async function openDevice(browser, url, uplink, errors) {
     page,
     ...faults,
     run: (work, ...given) => page.evaluate(work, ...given),
-    join: (id, options = {}) => page.evaluate(join, id, uplink.port, options),
+    join: (id, options = {}) => page.evaluate(join, id, secretOf(id), uplink?.port, options),
     view: () =>
       page.evaluate(() => {
         const { name, host, status, peers, entries } = window.group;
         return { name, host, status, peers: peers.join(''), values: Object.fromEntries(entries()) };
       }),
     /** Ends the page without a goodbye. */
-    crash: () => stallChannels().then(() => page.close()),
+    async crash() {
+      await stallChannels();
+      await page.evaluate(() => window.cutOff([...'abcdefghijklmnop']));
+      await page.close();
+    },
   };
 }
 
@@ -154,7 +194,26 @@ export async function startDevices(pkg = PKG) {
     async open(site = url) {
       const uplink = await uplinkTo(Number(url.port));
       uplinks.push(uplink);
-      return openDevice(browser, site, uplink, errors);
+      return openDevice(await browser.createBrowserContext(), site, uplink, errors);
+    },
+    /** A device that has joined, or a tab of this browser context. After `close` or `crash`, `reopen` gives it a new page. */
+    async member(id, site, options) {
+      const context = site ?? (await browser.createBrowserContext());
+      const uplink = site ? undefined : await uplinkTo(Number(url.port));
+      if (uplink) uplinks.push(uplink);
+      const member = {
+        async reopen() {
+          const device = await openDevice(context, url, uplink, errors);
+          await device.join(id, options);
+          const ending = (end) => () => {
+            member.page = null;
+            return end();
+          };
+          Object.assign(member, device, { crash: ending(device.crash), close: ending(() => device.page.close()) });
+        },
+      };
+      await member.reopen();
+      return member;
     },
     async closeDevices() {
       for (const context of browser.browserContexts().slice(1)) await context.close();

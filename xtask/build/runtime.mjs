@@ -1,7 +1,7 @@
 // Bundles `consensus-lab/step`, `/runtime`, `/group` and their workers into pkg/runtime, beside the step modules,
 // and copies the examples that use them.
 
-import { appendFileSync, cpSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, copyFileSync, cpSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, Stop } from '../shell.mjs';
@@ -56,7 +56,14 @@ export async function buildRuntime() {
   const entryPoints = ENTRIES.map(([out, source]) => ({ out, in: path.join(WWW, 'runtime', source) }));
   // publint overlooks a minified `}export{`, and would take the modules for CommonJS.
   const footer = { js: 'export {};' };
-  await bundle({ entryPoints, outdir: RUNTIME, footer, plugins: [urlsInPackage()] });
+  const { version } = JSON.parse(readFileSync(path.join(ROOT, 'package.json'), 'utf8'));
+  const define = { 'globalThis.CONSENSUS_LAB_VERSION': JSON.stringify(version) };
+  await bundle({ entryPoints, outdir: RUNTIME, footer, define, plugins: [urlsInPackage()] });
+  // The licence must be distributed with the code.
+  copyFileSync(
+    path.join(ROOT, 'node_modules', '@noble', 'hashes', 'LICENSE'),
+    path.join(RUNTIME, 'LICENCE-noble-hashes'),
+  );
   appendFileSync(
     path.join(RUNTIME, 'pulse-worker.js'),
     '// Padded, so that no bundler inlines it.'.padEnd(WORKER_BYTES_MIN),

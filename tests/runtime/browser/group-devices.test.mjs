@@ -2,7 +2,7 @@
 //
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/runtime/browser/group-devices.test.mjs
 //
-// Needs: step-watercraft
+// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -30,8 +30,12 @@ async function play(tag) {
   await import('/peerjs.js');
   const options = { host: '127.0.0.1', port: Number(location.port), config: { iceServers: [] } };
   const store = (name) => indexedDbStore(`game-${name}`);
-  // With this timeout, a busy machine causes no partition, so the guarantee covers every confirmed update.
-  const group = await joinGroup('game é', { peerjs: { Peer: window.Peer, options }, store, timeoutMs: 15_000 });
+  // With this timeout, a busy machine makes no change fail.
+  const group = await joinGroup('game é 0d7c41f9-5b2e-4a83-9c16-e8f3a7b20d54', {
+    peerjs: { Peer: window.Peer, options },
+    store,
+    timeoutMs: 15_000,
+  });
   const log = { asked: 0, confirmed: 0, seats: {}, errors: [] };
   const save = () => localStorage.setItem(tag, JSON.stringify(log));
   async function turn() {

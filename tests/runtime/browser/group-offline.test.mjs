@@ -1,11 +1,11 @@
 // Devices that are cut off, survive their peers, or join at a bad moment. group-faults.test.mjs mixes such faults.
 //
-// Needs: step-watercraft
+// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { runsLong } from '../../../xtask/test/tier.mjs';
-import { startDevices } from '../../support/devices.mjs';
+import { secretOf, startDevices } from '../../support/devices.mjs';
 import { HANG_MS, poll } from '../../support/poll.mjs';
 
 let lab;
@@ -27,34 +27,64 @@ const shown = (device, field) => poll(async () => (await device.view())[field]);
 const textOf = (device, id) => poll(() => device.page.$eval(`#${id}`, (element) => element.textContent));
 
 const CASES = {
-  async 'a host that is cut off takes back its last update, and its next one runs on the group’s value'() {
-    const [a, b] = await joinAll('cut', 2, { hasStore: true });
+  async 'a host that is cut off confirms nothing, and its waiting changes run on the group’s value'() {
+    const [a, b] = await joinAll('cut', 2);
     await append(a, 'first');
     const end = await a.stall();
-    const outcomes = await Promise.all([append(a, 'doubtful'), append(b, 'b')]);
-    assert.deepEqual(outcomes, ['unknown', ['first', 'b']]);
+    const doubtful = append(a, 'doubtful');
+    const list = await append(b, 'b');
+    assert.deepEqual(list, ['first', 'b']);
     await shown(a, 'status').equal('offline');
-    const waiting = append(a, 'a');
-    await a.run(() => window.group.set('note', 1));
-    await shown(a, 'values').deepEqual({ list: ['first'], note: 1 });
+    const waiting = a.run(() => window.group.set('note', 1));
+    await shown(a, 'values').deepEqual({ list: ['first'] });
     await end();
-    await waiting;
-    for (const device of [a, b]) await shown(device, 'values').deepEqual({ list: ['first', 'b', 'a'], note: 1 });
+    await Promise.all([doubtful, waiting]);
+    for (const device of [a, b]) await shown(device, 'values').deepEqual({ list: ['first', 'b', 'doubtful'], note: 1 });
   },
 
-  async 'the survivor of a crash goes on while it has the server, and then its updates fail in time'() {
-    const [a, b] = await joinAll('crash', 2, { timeoutMs: 2000 });
+  async 'of two devices that reach the server but not each other, exactly one goes on'() {
+    const devices = await joinAll('tie', 2, { timeoutMs: 1000 });
+    await append(devices[0], 'first');
+    for (const device of devices) await device.run(() => window.cutOff(['a', 'b']));
+    const outcomes = await Promise.all(devices.map((device, index) => append(device, index)));
+    const winner = outcomes.findIndex(Array.isArray);
+    assert.deepEqual([outcomes[winner], outcomes[1 - winner]], [['first', winner], 'unknown']);
+    await shown(devices[1 - winner], 'status').equal('offline');
+  },
+
+  async 'a device that has slept through its tie waits, until the app takes over'() {
+    const [a, b] = await joinAll('sleep', 2, { timeoutMs: 1000 });
+    await append(a, 'first');
+    const wake = await b.suspend();
+    await append(a, 'alone');
+    await append(a, 'unseen');
     await a.crash();
-    const alone = await append(b, 'alone');
-    assert.deepEqual(alone, ['alone']);
-    const end = await b.stall();
+    await wake();
     await shown(b, 'status').equal('offline');
-    const outcome = await append(b, 'offline');
+    const outcome = await append(b, 'lost');
     assert.equal(outcome, 'failed');
-    await end();
-    await shown(b, 'status').equal('online');
-    const list = await append(b, 'back');
-    assert.deepEqual(list, ['alone', 'back']);
+    await b.run(() => window.group.takeOver());
+    const list = await append(b, 'b');
+    // The first of a's changes was waiting in b's channel.
+    assert.deepEqual(list, ['first', 'alone', 'b']);
+  },
+
+  async 'a device that leaves closes all its connections'() {
+    const devices = [await lab.open(), await lab.open()];
+    await Promise.all(devices.map((device) => device.join('leak')));
+    await append(devices[1], 'here');
+    await devices[1].run(() => window.group.leave());
+    await poll(() =>
+      devices[1].run(() => window.links.filter((link) => link.signalingState !== 'closed').length),
+    ).equal(0);
+  },
+
+  async 'the largest change crosses a relay'() {
+    const [a, , c] = await joinAll('large', 3);
+    await a.run(() => window.cutOff(['c']));
+    await c.run(() => window.cutOff(['a']));
+    await c.run(() => window.group.set('\\'.repeat(1000), '\\'.repeat(15_999)));
+    await poll(() => a.run(() => window.group.entries()[0]?.[1].length)).equal(15_999);
   },
 
   async 'connected peers, and the last after a goodbye, need no server'() {
@@ -128,8 +158,8 @@ const CASES = {
 
   async 'the example waits with an invitation until the list is there, and shows its status'() {
     const [founder, guest] = [await lab.open(), await lab.open()];
-    await guest.page.goto(`${lab.url}#party`);
-    await textOf(guest, 'joining').match(/No peer of the group “party” is running/);
+    await guest.page.goto(`${lab.url}#${secretOf('party')}`);
+    await textOf(guest, 'joining').match(/No peer of the group “party.*” is running/);
     await founder.join('party');
     await founder.run(() => window.group.set('cake', { count: 1 }));
     await textOf(guest, 'list').match(/^1 × cake/);

@@ -2,7 +2,7 @@
 //
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/runtime/browser/group.test.mjs
 //
-// Needs: step-watercraft
+// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -22,8 +22,8 @@ const listOf = (tab) => tab.evaluate(() => JSON.stringify(window.group.entries()
 /** Runs in a page. Resolves with whether that has kept its group. */
 async function join(hasStore) {
   if (window.group) return true;
-  const { indexedDbStore, joinGroup } = await import('/pkg/runtime/index.js');
-  window.group = await joinGroup('list', hasStore ? { store: (name) => indexedDbStore(`list-${name}`) } : {});
+  const { joinGroup, memoryStore } = await import('/pkg/runtime/index.js');
+  window.group = await joinGroup('list', hasStore ? {} : { store: memoryStore });
   return false;
 }
 
@@ -98,6 +98,49 @@ eachBrowser('a tab has the stored values of one that holds its store and does no
   assert.equal(list, '[["draft",1]]');
 });
 
+eachBrowser(
+  'a tab that was blocked changes the latest value, and one that it blocks goes on',
+  async ({ open }) => {
+    const first = await open(EMPTY);
+    const [busy, other] = [await openTab(first, true), await openTab(first, true)];
+    const session = await busy.createCDPSession();
+    await session.send('Debugger.enable');
+    await Promise.all([
+      new Promise((paused) => session.once('Debugger.paused', paused)),
+      session.send('Debugger.pause'),
+    ]);
+    await other.evaluate(() => window.group.set('title', 'old 1').then(() => window.group.set('title', 'old 2')));
+    await session.send('Debugger.disable');
+    const title = await busy.evaluate(() => window.group.update('title', (old) => `${old}, latest`));
+    assert.equal(title, 'old 2, latest');
+  },
+  { browsers: ['chromium'] },
+);
+
+eachBrowser('a peer outlasts a closed connection to its database, but not the database', async ({ open }) => {
+  const page = await open(EMPTY);
+  const outcomes = await page.evaluate(async () => {
+    const connections = new Set();
+    const { transaction } = IDBDatabase.prototype;
+    IDBDatabase.prototype.transaction = function (...given) {
+      connections.add(this);
+      return transaction.apply(this, given);
+    };
+    const group = await (await import('/pkg/runtime/group.js')).joinGroup('list', { onProblem() {} });
+    const set = () =>
+      group.set('x', Math.random()).then(
+        () => 'done',
+        ({ status }) => status,
+      );
+    for (const connection of connections) connection.close();
+    const afterClosing = await set();
+    const deleting = indexedDB.deleteDatabase('consensus-lab group list a');
+    await new Promise((resolve) => deleting.addEventListener('success', resolve));
+    return [afterClosing, await set(), group.status];
+  });
+  assert.deepEqual(outcomes, ['done', 'unknown', 'left']);
+});
+
 eachBrowser('the chapter’s module joins once, however often it runs', async ({ open, url }) => {
   const chapter = readFileSync(new URL('../../../docs/handbook/groups.md', import.meta.url), 'utf8');
   const recipe = chapter.split(/```(?:[jt]s)?/).find((block) => block.includes("from 'react'"));
@@ -119,9 +162,9 @@ eachBrowser('a joining tab has what the last one stores just before it leaves', 
     const enter = () => joinGroup('list', { store: (name) => indexedDbStore(`list-${name}`) });
     const first = await enter();
     const { postMessage } = BroadcastChannel.prototype;
-    // The newcomer has the first one's copy when it dials.
+    // The newcomer has the first one's copy when it reports that it has no host.
     BroadcastChannel.prototype.postMessage = function (packet) {
-      if (JSON.parse(packet).type !== 'dial') postMessage.call(this, packet);
+      if (!packet.includes('"kind":"lost"')) postMessage.call(this, packet);
       else if (first.host) first.set('seat', 'first').then(first.leave, () => {});
     };
     return (await enter()).get('seat');

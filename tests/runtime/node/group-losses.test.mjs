@@ -1,6 +1,6 @@
 // What a group tells its program of losses and of its status, and the deltas of a device's channel.
 //
-// Needs: step-watercraft
+// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -24,6 +24,8 @@ describe('a group', { concurrency: true }, () => {
     const [a, b] = await Promise.all([...'ab'].map((name) => join(context, name, { transport })));
     await Promise.all([b.set('é', 0), b.set('replaced', 0), b.set('deleted', 0)]);
     transport.partition([['a'], ['b']]);
+    await poll(() => b.status).equal('offline');
+    await b.takeOver();
     await Promise.all([a.set('é', '😀 a'), b.set('é', ['ü 1 1 1 1 ']), a.set('replaced', 1), a.delete('deleted')]);
     transport.heal();
     await poll(() => b.entries()).deepEqual([

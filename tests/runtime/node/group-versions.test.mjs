@@ -1,16 +1,20 @@
 // Peers of one version share a group, and a peer of another is refused with the reason.
 //
-// Needs: step-watercraft
+// Needs: runtime
 
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { createBus, joinGroup } from '../../../pkg/runtime/index.js';
+import { checkSecret } from '../../../www/runtime/group/secret.js';
 import { fakePeerjs } from '../../support/fake-peerjs.mjs';
 import { eventually } from '../../support/real-time.mjs';
 
+const ID = '3b9f6c1e-0a74-4d25-8e5b-c7d2a41f9086';
+
 /** Joins a peer, which leaves when the test ends. Its problems are added to the list. */
 async function join(context, options, problems = []) {
-  const group = await joinGroup('test', { timeoutMs: 4000, onProblem: (one) => problems.push(one), ...options });
+  const group = await joinGroup(ID, { timeoutMs: 4000, onProblem: (one) => problems.push(one), ...options });
   context.after(group.leave);
   return group;
 }
@@ -71,10 +75,47 @@ describe('a group', { concurrency: true }, () => {
     const [server, problems] = [fakePeerjs(), []];
     await join(context, over(server), problems);
     const { client, id } = await clientBeside(server);
-    for (const metadata of [undefined, { format: 3, boot: 'x' }])
+    for (const metadata of [undefined, { format: 2, boot: 'x' }])
       await new Promise((resolve) => client.connect(id, { metadata }).once('close', resolve));
     assert.ok(refusals(problems).length >= 2);
     assert.match(refusals(problems)[0], /a refuses a peer: b has another version of consensus-lab/);
+  });
+});
+
+describe('the handshake between devices', { concurrency: true }, () => {
+  it('shows the server nothing of its id, and closes the channel of a device that lacks it', async (context) => {
+    const [server, problems] = [fakePeerjs(), []];
+    await (await join(context, over(server), problems)).set('note', 'private');
+    const { client, id } = await clientBeside(server);
+    assert.ok(!id.includes(ID.slice(0, 8)) && !id.includes(Buffer.from(ID.slice(0, 4)).toString('hex')), id);
+    const channel = client.connect(id, { metadata: { format: 3, boot: 'x', nonce: 'y' } });
+    const received = [];
+    channel.on('data', (text) => received.push(text) && channel.send(`!proof ${text.split(' ').at(-1)}`));
+    await new Promise((resolve) => channel.once('close', resolve));
+    assert.equal(received.length, 1);
+    assert.match(refusals(problems)[0], /b does not know the group’s id/);
+  });
+
+  it('refuses an id that could be guessed between devices, and no random one', async () => {
+    const guessable = [
+      'game',
+      'my-awesome-game-room',
+      'room-1767225600000',
+      'party-2027-01-05',
+      '12345678901234567890',
+    ];
+    for (const id of [
+      ...guessable,
+      'a'.repeat(40),
+      'abcdefghijklmnopqrstuvwxyz',
+      '00000000-0000-0000-0000-000000000000',
+    ])
+      await assert.rejects(joinGroup(id, over(fakePeerjs())), /could be guessed/, id);
+    for (let count = 0; count < 1000; count += 1) {
+      const bytes = createHash('sha256').update(String(count)).digest().subarray(0, 16);
+      const words = Array.from(new Uint32Array(Uint8Array.from(bytes).buffer), (part) => part.toString(36));
+      for (const id of [bytes.toString('hex'), bytes.toString('base64url'), words.join('')]) checkSecret(id);
+    }
   });
 
   it('closes a channel that it has dialled, if the other end does not accept its format', async (context) => {
@@ -85,7 +126,7 @@ describe('a group', { concurrency: true }, () => {
       client.on('connection', (channel) => channel.on('open', () => channel.send('{}')).on('close', resolve)),
     );
     // A call tells the device that the id is in use, so it dials back.
-    client.connect(id, { metadata: { format: 2, boot: 'x' } }).on('data', function hangUp() {
+    client.connect(id, { metadata: { format: 3, boot: 'x', nonce: 'y' } }).on('data', function hangUp() {
       this.close();
     });
     await closed;

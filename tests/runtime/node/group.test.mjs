@@ -1,6 +1,6 @@
 // `joinGroup` over a bus. tests/runtime/browser/group.test.mjs has the tabs.
 //
-// Needs: step-watercraft
+// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -61,16 +61,50 @@ describe('a group', { concurrency: true }, () => {
     assert.ok(Object.isFrozen(get('x')));
   });
 
-  it('keeps the sets and deletions that its host has missed, and settles a conflict', async (context) => {
+  it('confirms changes on one side of a split, while those of the other wait or fail', async (context) => {
     const transport = createBus();
-    const groups = await joinAll(context, 'abc', { transport });
+    const groups = await joinAll(context, 'abc', { transport, timeoutMs: 1000 });
     const [a, , c] = groups;
     await Promise.all([c.set('score', 9), c.set('eggs', 1)]);
     transport.partition([['a'], ['b', 'c']]);
-    await Promise.all([c.set('score', 10), c.set('both', 'c'), c.delete('eggs'), a.set('both', 'a')]);
+    const take = (group) => group.update('seat', (owner) => owner ?? group.name);
+    assert.equal(await take(c), 'c');
+    await Promise.all([c.set('score', 10), c.delete('eggs')]);
+    await eventually(() => a.status === 'offline' && a.host === null);
+    await assert.rejects(a.set('score', 0), { status: 'failed', message: /does not reach enough/ });
+    const waiting = Promise.all([take(a), a.delete('score')]);
     transport.heal();
+    assert.equal((await waiting)[0], 'c');
     await untilEqual(groups);
-    assert.equal(textOf(a), '{"both":"a","score":10}');
+    assert.equal(textOf(a), '{"seat":"c"}');
+  });
+
+  it('waits for the peer that was there last, until the app takes over, and merges if that returns', async (context) => {
+    const stores = { a: memoryStore(), b: memoryStore() };
+    const options = { store: (name) => stores[name], timeoutMs: 500, onProblem() {} };
+    const transport = createBus();
+    const [a, b] = await joinAll(context, 'ab', { transport, ...options });
+    await Promise.all(['deleted by a', 'deleted by b', 'kept'].map((key) => a.set(key, 0)));
+    await a.leave();
+    await Promise.all([b.set('b', 1), b.delete('deleted by b')]);
+    await b.leave();
+    const alone = await joinOne(context, 'a', transport, { members: undefined, ...options });
+    assert.deepEqual([alone.status, alone.get('kept')], ['offline', 0]);
+    await alone.takeOver();
+    await Promise.all([alone.set('a', 1), alone.delete('deleted by a')]);
+    const back = await joinOne(context, 'b', transport, { members: undefined, ...options });
+    await untilEqual([alone, back]);
+    assert.equal(textOf(back), '{"a":1,"b":1,"kept":0}');
+  });
+
+  it('goes on when a process restarts without a store', async (context) => {
+    const network = slowNetwork();
+    const [a, b] = await joinAll(context, 'ab', { transport: network, timeoutMs: 500 });
+    await a.set('x', 1);
+    network.receivers.delete('a');
+    await eventually(() => b.status === 'offline');
+    const again = await joinOne(context, 'a', network, { members: undefined, timeoutMs: 500 });
+    assert.equal(await again.update('x', increment), 2);
   });
 
   it('holds a change until the next host, even if that is the last peer', async (context) => {
@@ -214,6 +248,18 @@ describe('a group’s links and options', { concurrency: true }, () => {
     await eventually(() => groups.every((group) => group.get('count') === 3));
   });
 
+  it('repairs a loss while it is busy with further changes', async (context) => {
+    const network = slowNetwork({ delayMs: 2 });
+    const [a, , c] = await joinThree(context, network);
+    let losses = 1;
+    network.drops = (_, to, packet) => to === 'c' && packet.includes('"lost key"') && losses-- > 0;
+    await a.set('lost key', 1);
+    for (let count = 0; c.get('lost key') !== 1; count += 1) {
+      assert.ok(count < 5000, 'the follower stays behind');
+      await a.set('filler', 'x'.repeat(count % 2));
+    }
+  });
+
   it('goes on after packets in which any field is malformed', async (context) => {
     const samples = new Map();
     const drops = (from, to, packet) => void (from + to === 'ba' && samples.set(JSON.parse(packet).type, packet));
@@ -223,8 +269,17 @@ describe('a group’s links and options', { concurrency: true }, () => {
     await groups[1].set('kept', 1);
     const receive = network.receivers.get('a');
     const hello = JSON.parse(samples.get('hello'));
-    const more = { bodies: [], path: ['c'], packet: '', hashes: [], text: '', message: '', serial: 1, json: '1' };
-    const others = ['bundle', 'relay', 'want', 'piece', 'copy', 'presence'].map((type) => ({
+    const more = {
+      bodies: [],
+      path: ['c'],
+      packet: '',
+      hashes: [],
+      text: '',
+      message: { kind: 'lost', term: 0, host: null },
+      serial: 1,
+      json: '1',
+    };
+    const others = ['bundle', 'relay', 'want', 'piece', 'copy', 'presence', 'agree'].map((type) => ({
       ...hello,
       ...more,
       type,
@@ -252,6 +307,10 @@ describe('a group’s links and options', { concurrency: true }, () => {
     await assert.rejects(
       joinGroup('test', { peerjs: { Peer: class {}, options: {} } }),
       /host of the signalling server/,
+    );
+    await assert.rejects(
+      joinGroup('test', { name: 'a b', members: ['a b'], transport: createBus() }),
+      /Invalid member/,
     );
     await assert.rejects(joinGroup('test', { name: 'a', transport: createBus(), timeoutMs: 5 }), /500 to 20000/);
   });

@@ -1,6 +1,6 @@
 /** The transport between a group's tabs. Each pair has a channel, so that no third tab gets a copy of its packets. */
 
-import { PLACES } from './program.js';
+import { PLACES } from './places.js';
 
 /** A lock keeps the name unique, so packets to that name are dropped. @param {string} id */
 export function pairChannels(id) {

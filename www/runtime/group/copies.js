@@ -1,7 +1,7 @@
 /**
- * Carries whole copies of the values. The protocol sends one whenever two peers may differ, which would flood a slow link.
+ * Carries whole copies of the values. A host sends one to each follower that differs from it, which would flood a slow link.
  * So only the hashes of its pieces are sent, and the receiver fetches those that it lacks, as fast as they arrive.
- * The sender's later messages wait behind the copy, so the protocol sees them in order.
+ * The sender's later messages wait behind the copy, so they arrive in order.
  */
 
 import { CHARS_MAX } from '../packet.js';
@@ -11,13 +11,11 @@ import { Pieces } from './pieces.js';
 
 /** A shorter copy is sent as it is. */
 const CUT_CHARS = 4000;
-/** The first entry of a whole copy; see `watercraft/versions/texts.rs`. */
-const COPY_HEAD = '[["","copy ';
 /** The number of pieces that are asked for at a time. */
 const WINDOW = { min: 2, max: 64 };
 /** The window shrinks if a piece takes this much longer than the fastest, because pings share its queue. */
 const QUEUE_MS = 300;
-/** A copy is dropped after this many timeouts without a piece. The protocol sends another. */
+/** A copy is dropped after this many timeouts without a piece. Its sender repeats it. */
 const TIMEOUTS_MAX = 4;
 const HELD_MAX = 8192;
 /** The pieces are freed after this long without a copy. */
@@ -48,9 +46,9 @@ export class Copies {
 
   /** @param {Ordered} body @returns {Ordered} what to send in its place */
   shorten(body) {
-    if (!('message' in body) || body.message.length < CUT_CHARS || !body.message.includes(COPY_HEAD)) return body;
+    if (body.text === undefined || body.text.length < CUT_CHARS) return body;
     this.#usedMs = this.#owner.pulse.nowMs;
-    return { ...body, message: '', hashes: this.#pieces.cut(body.message) };
+    return { ...body, text: '', hashes: this.#pieces.cut(body.text) };
   }
 
   /** @param {string} from */
@@ -118,13 +116,13 @@ export class Copies {
 
   /** @param {Packet & Ordered} packet */
   #deliver(packet) {
-    if (!packet.hashes || !('message' in packet)) return this.#owner.deliver(packet);
-    let message = '';
+    if (!packet.hashes) return this.#owner.deliver(packet);
+    let text = '';
     for (const hash of packet.hashes) {
-      message += this.#pieces.get(hash);
-      if (message.length > CHARS_MAX) return;
+      text += this.#pieces.get(hash);
+      if (text.length > CHARS_MAX) return;
     }
-    this.#owner.deliver({ ...packet, message });
+    this.#owner.deliver({ ...packet, text });
   }
 
   #advance() {

@@ -4,10 +4,10 @@
  */
 
 import { messageOf } from '../checks.js';
-import { metadataOf } from './channel-end.js';
-import { PLACES } from './program.js';
+import { PLACES } from './places.js';
 import { CONNECT_MS, Remote } from './remote.js';
-import { Signalling } from './signalling.js';
+import { sign } from './secret.js';
+import { DRAIN_MS, Signalling } from './signalling.js';
 
 /** @import { GroupOptions } from '../types/runtime.js' */
 /** @import { Links } from './links.js' */
@@ -19,10 +19,7 @@ const REGISTER_MS = 5000;
 const AVOID_MS = 60_000;
 
 /** PeerJS allows only letters, digits and single separators. @param {string} id */
-function prefixOf(id) {
-  const digits = Array.from(new TextEncoder().encode(id), (byte) => byte.toString(16).padStart(2, '0'));
-  return `consensus-lab-g${digits.join('')}-`;
-}
+const prefixOf = (id) => `consensus-lab-${sign(id, 'names')}-`;
 
 /**
  * Takes the first free name. Without the server, it assumes that the first name is free.
@@ -39,7 +36,7 @@ export async function connectDevice(peerjs, context, { preferred, lostMs, onLost
     const endMs = pulse.nowMs + REGISTER_MS;
     while (!server.isUp && !server.error && pulse.nowMs < endMs) await pulse.next();
     if (server.error?.type !== 'unavailable-id')
-      return new Device(server, String(peerjs.options.host), name, context, () => {
+      return new Device(server, peerjs, name, context, () => {
         lostMs.set(name, pulse.nowMs);
         onLost();
       });
@@ -51,9 +48,8 @@ export async function connectDevice(peerjs, context, { preferred, lostMs, onLost
 export class Device {
   name;
   server;
-  /** When it last began to dial all names. */
-  searchedMs;
-  #address;
+  #peerjs;
+  #stalledMs;
   #context;
   #prefix;
   #onLost;
@@ -66,12 +62,12 @@ export class Device {
   #takenMs = Infinity;
   #isClosed = false;
 
-  /** @param {Signalling} server @param {string} address - the server's @param {string} name @param {Context} context @param {() => void} onLost */
-  constructor(server, address, name, context, onLost) {
+  /** @param {Signalling} server @param {NonNullable<GroupOptions['peerjs']>} peerjs @param {string} name @param {Context} context @param {() => void} onLost */
+  constructor(server, peerjs, name, context, onLost) {
     this.name = name;
     this.server = server;
-    this.searchedMs = context.pulse.nowMs;
-    this.#address = address;
+    this.#peerjs = peerjs;
+    this.#stalledMs = context.pulse.stalledMs();
     this.#context = context;
     this.#prefix = prefixOf(context.id);
     this.#startMs = context.pulse.nowMs;
@@ -86,21 +82,22 @@ export class Device {
   /** @type {import('../types/runtime.js').Transport['open']} */
   open(_, onPacket) {
     const { boot, links } = /** @type {{boot: string, links: Links}} */ (this.#peer);
-    const { pulse } = this.#context;
+    const { id: secret, pulse } = this.#context;
     const owner = {
+      secret,
       boot,
       links,
       pulse,
       onPacket,
-      dial: (/** @type {string} */ name) => this.#dial(name, boot),
+      dial: (/** @type {string} */ name, /** @type {object} */ metadata) => this.#dial(name, metadata),
       hasServer: () => this.server.isUp && !this.#isClosed,
       onRefused: () => this.#giveUpName(),
-      onMismatch: (/** @type {string} */ name) =>
-        this.#report(`${this.name} refuses a peer: ${name} has another version of consensus-lab.`, 'refused'),
+      onStranger: (/** @type {string} */ what) => this.#report(`${this.name} refuses a peer: ${what}.`, 'refused'),
     };
     for (const name of PLACES) if (name !== this.name) this.#remotes.set(name, new Remote(name, owner));
     this.#listen(links);
     const onPulse = () => {
+      this.#noticeWake();
       this.server.onPulse();
       for (const remote of this.#remotes.values()) remote.onPulse();
     };
@@ -112,15 +109,38 @@ export class Device {
         this.#isClosed = true;
         stopPulse();
         this.server.close();
+        // PeerJS itself closes only every second channel to one peer.
+        setTimeout(() => {
+          for (const remote of this.#remotes.values()) remote.close();
+        }, DRAIN_MS);
       },
     };
+  }
+
+  /** After a sleep, its socket may be dead, and the others may have given up dialling it. */
+  #noticeWake() {
+    const stalledMs = this.#context.pulse.stalledMs();
+    if (stalledMs <= this.#stalledMs) return;
+    this.#stalledMs = stalledMs;
+    this.server.probe();
+    if (this.#peer?.links.isRunning) this.search();
+  }
+
+  /** Asks the server for the name of a tie. @param {string} rollId */
+  registerTie(rollId) {
+    return new Signalling(this.#peerjs, `${this.#prefix}tie-${rollId}`, this.#context.pulse);
+  }
+
+  /** Whether the server has called every name unused that does not answer. */
+  hasFoundAll() {
+    return this.silent().length === 0;
   }
 
   /** @param {Links} links */
   #listen(links) {
     const remoteOf = (/** @type {string} */ id) => this.#remotes.get(String(id).replace(this.#prefix, ''));
     this.server.listen({
-      onChannel: (channel) => remoteOf(channel.peer)?.adopt(channel, false) ?? channel.close(),
+      onChannel: (channel) => remoteOf(channel.peer)?.adopt(channel, null) ?? channel.close(),
       onUnused: (id) => remoteOf(id)?.markUnused(),
       onSignal(id) {
         const remote = remoteOf(id);
@@ -150,10 +170,10 @@ export class Device {
     this.#onLost();
   }
 
-  /** @param {string} name @param {string} boot */
-  #dial(name, boot) {
+  /** @param {string} name @param {object} metadata */
+  #dial(name, metadata) {
     try {
-      return this.server.dial(this.#prefix + name, metadataOf(boot));
+      return this.server.dial(this.#prefix + name, metadata);
     } catch (error) {
       return void this.#report(`${this.name} could not dial a peer: ${messageOf(error)}`);
     }
@@ -161,18 +181,12 @@ export class Device {
 
   /** Dials all names that are not delivering. */
   search() {
-    this.searchedMs = this.#context.pulse.nowMs;
     for (const remote of this.#remotes.values()) remote.search();
   }
 
   /** The names that have not answered, and that the server has not called unused. */
   silent() {
     return PLACES.filter((name) => this.#remotes.get(name)?.mayBeUsed() && !this.#peer?.links.get(name));
-  }
-
-  /** Whether a peer that was heard after this time is setting up a new channel. @param {number} sinceMs */
-  isCalled(sinceMs) {
-    return [...this.#remotes.values()].some(({ isCalling, heardMs }) => isCalling && heardMs > sinceMs);
   }
 
   /**
@@ -187,7 +201,7 @@ export class Device {
     if (silent.length === 0) return false;
     if (!this.server.isUp) {
       const { error } = this.server;
-      const message = `The signalling server ${this.#address} cannot be used. ${error ? messageOf(error) : 'It does not answer.'}`;
+      const message = `The signalling server ${this.#peerjs.options.host} cannot be used. ${error ? messageOf(error) : 'It does not answer.'}`;
       if (hasValues || isReturning) {
         this.#report(message);
         return false;

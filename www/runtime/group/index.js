@@ -1,4 +1,4 @@
-/** The entry point `consensus-lab/group`. It names no other protocol's module, so a bundler copies none. */
+/** The entry point `consensus-lab/group`. It needs no wasm module, so a bundler copies none. */
 
-export { indexedDbStore } from '../stores.js';
+export { indexedDbStore, memoryStore } from '../stores.js';
 export { joinGroup } from './join.js';

@@ -2,12 +2,10 @@
 
 import { checkObject, checkText, invalid } from '../checks.js';
 import { listenersOf, shielded } from '../listeners.js';
-import { Changes, errorOf } from './changes.js';
-import { Conflicts } from './conflicts.js';
-import { checkSize, jsonOf } from './json.js';
+import { Changes } from './changes.js';
+import { checkKey, checkSize, failure, jsonOf } from './json.js';
 import { TIMEOUT_MS_MAX } from './links.js';
 import { Mirror } from './mirror.js';
-import { loadProgram } from './program.js';
 import { PULSE_MS, Pulse } from './pulse.js';
 import { seatingOf } from './seats.js';
 import { Visits } from './visits.js';
@@ -17,8 +15,14 @@ import { Visits } from './visits.js';
 /** A wireless link can stall for seconds without notice. */
 const TIMEOUT_MS = { tab: 1500, own: 1500, device: 4000 };
 const TIMEOUT_MS_MIN = 500;
-/** A device's traffic may be metered, so an idle link has only this many heartbeats in a timeout. */
-const HEARTBEATS = 4;
+/** An idle link has about this many greetings in a timeout. */
+const HEARTBEATS = { tab: 3, own: 3, device: 4 };
+/** Greetings also find routes and repair presence. A device's traffic may be metered, so it sends fewer. */
+const HEARTBEAT_MS_MAX = { tab: 400, own: 400, device: 5000 };
+/** Stores have this name, followed by the group's id. */
+const PROTOCOL = 'watercraft-group';
+/** The bundler fills it in. @type {string} */
+const VERSION = /** @type {any} */ (globalThis).CONSENSUS_LAB_VERSION;
 const OPTIONS = ['name', 'transport', 'members', 'peerjs', 'store', 'timeoutMs', 'joinOnly', 'onProblem'];
 
 /** Throws if one is invalid. @param {GroupOptions} options @param {import('./seats.js').Seating} seating */
@@ -27,7 +31,7 @@ function settingsOf(options, seating) {
   if (!(Number.isFinite(timeoutMs) && timeoutMs >= TIMEOUT_MS_MIN && timeoutMs <= TIMEOUT_MS_MAX))
     throw invalid('timeoutMs', `a number from ${TIMEOUT_MS_MIN} to ${TIMEOUT_MS_MAX}`, timeoutMs);
   if (typeof joinOnly !== 'boolean') throw invalid('joinOnly', 'true or false', joinOnly);
-  const pulses = seating.kind === 'device' ? Math.floor(timeoutMs / HEARTBEATS / PULSE_MS) : 1;
+  const pulses = Math.floor(Math.min(timeoutMs / HEARTBEATS[seating.kind], HEARTBEAT_MS_MAX[seating.kind]) / PULSE_MS);
   return { timeoutMs, heartbeatMs: Math.max(1, pulses) * PULSE_MS, joinOnly };
 }
 
@@ -62,11 +66,9 @@ export async function joinGroup(id, options = {}) {
   checkText('name of the group', id);
   checkObject('options', options, OPTIONS);
   const report = listenersOf(options).onProblem;
-  const seating = seatingOf(options);
+  const seating = seatingOf(id, options);
   const { timeoutMs, heartbeatMs, joinOnly } = settingsOf(options, seating);
   const mirror = new Mirror();
-  const conflicts = new Conflicts((problem) => report({ ...problem, name: mirror.name }));
-  const program = conflicts.watch(await loadProgram(id));
   /** @type {Set<(value: undefined) => void>} */
   const subscribers = new Set();
   /** Why the peer has left. */
@@ -83,7 +85,6 @@ export async function joinGroup(id, options = {}) {
     end ||= reason;
     notify(mirror.takeMembers({ name: mirror.name, host: null, peers: [], presence: [], status: 'left' }));
     await visits.stop();
-    changes.resume();
     pulse.close();
   }
 
@@ -95,8 +96,8 @@ export async function joinGroup(id, options = {}) {
 
   /** @type {Changes['add']} */
   function change(key, how) {
-    checkText('key', key);
-    if (end) throw errorOf({ status: 'failed', text: end });
+    checkKey(key);
+    if (end) throw failure(end);
     return changes.add(key, how);
   }
 
@@ -107,18 +108,17 @@ export async function joinGroup(id, options = {}) {
   });
   const visits = new Visits(seating, {
     id,
-    program,
+    protocol: `${PROTOCOL} ${id}`,
+    version: VERSION,
     pulse,
     timeoutMs,
     heartbeatMs,
     joinOnly,
-    known: new Map(),
-    conflicts,
     onMembers: (members) => notify(!end && mirror.takeMembers(members)),
     onUpdate: (update) => notify(mirror.takeUpdate(update)),
     onProblem,
   });
-  const changes = new Changes(visits, pulse, timeoutMs);
+  const changes = new Changes(visits);
   try {
     await visits.start();
   } catch (error) {
@@ -127,11 +127,15 @@ export async function joinGroup(id, options = {}) {
   }
   /** @type {Omit<Group<any, any>, keyof ReturnType<typeof viewOf>>} */
   const methods = {
-    set: async (key, value) => change(key, { json: jsonOf(value) }),
+    set: async (key, value) => change(key, { json: checkSize(jsonOf(value)) }),
     delete: async (key) => change(key, { json: null }),
     async update(key, compute) {
       if (typeof compute !== 'function') throw invalid('update', 'a function from the value to the next', compute);
       return change(key, { compute });
+    },
+    async takeOver() {
+      if (!end) await visits.withPeer((peer) => peer.takeOver());
+      if (end) throw failure(end);
     },
     setPresence(value) {
       const json = value === undefined ? '' : checkSize(jsonOf(value));

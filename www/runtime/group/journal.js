@@ -1,17 +1,15 @@
-/**
- * Writes a peer's changes to its store, and holds back what the program learns of them until they are durable.
- * Messages do not wait: each start has writers of its own, so a peer that forgets what it has sent contradicts nothing.
- */
+/** Writes a peer's records to its store, and holds back what depends on them until they are durable. */
 
 import { nextTurn } from './pulse.js';
 
 /** @typedef {Awaited<ReturnType<typeof import('../disk.js').openDisk>>['disk']} Disk */
+/** @typedef {import('./records.js').StoreRecord} StoreRecord */
 
 /** A program that awaits change after change at the host would never let a packet in, so this many take one turn. */
 const ROUNDS_PER_TURN = 64;
 
 export class Journal {
-  /** @type {string[]} */
+  /** @type {StoreRecord[]} */
   #records = [];
   /** @type {(() => void)[]} */
   #releases = [];
@@ -20,38 +18,32 @@ export class Journal {
   #roundCount = 0;
   #owner;
 
-  /** @param {{disk: Disk | null, snapshot: () => string[], mustWait: () => boolean, onError: (error: unknown) => void}} owner */
+  /** @param {{disk: Disk | null, snapshot: () => StoreRecord[], onError: (error: unknown) => void}} owner */
   constructor(owner) {
     this.#owner = owner;
   }
 
-  /** @param {string} record */
+  /** @param {StoreRecord} record */
   save(record) {
     if (this.#owner.disk) this.#records.push(record);
   }
 
-  /** Takes back records that are still waiting. @param {string[]} records */
-  withdraw(records) {
-    this.#records = this.#records.filter((record) => !records.includes(record));
-  }
-
-  /** @param {() => void} release - is called once all that has been saved is durable */
+  /** Starts to write after the other steps of this turn. @param {() => void} release - is called once all that has been saved is durable */
   after(release) {
     this.#releases.push(release);
-  }
-
-  /** Starts to write after the other steps of this turn. */
-  flush() {
-    if (this.#releases.length === 0) return this.#flushing;
     this.#flushing ??= Promise.resolve()
       .then(() => this.#drain())
       .catch(this.#owner.onError);
-    return this.#flushing;
+  }
+
+  /** Resolves when no write is pending, or one has failed. */
+  async flushed() {
+    await this.#flushing;
   }
 
   async #drain() {
-    const { disk, snapshot, mustWait } = this.#owner;
-    while (this.#releases.length > 0 && !(disk && mustWait())) {
+    const { disk, snapshot } = this.#owner;
+    while (this.#releases.length > 0) {
       const releases = this.#releases.splice(0);
       if (this.#records.length > 0) await disk?.write(this.#records.splice(0), snapshot);
       this.#roundCount += 1;

@@ -1,11 +1,12 @@
 /** Writes and reads a group's value. What JSON would change, such as NaN, a Date or a Map, is an error. */
 
-import { invalid } from '../checks.js';
+import { checkText, invalid } from '../checks.js';
+import { bytesOf } from './copy.js';
 
 /** Every peer has to parse the value, whatever the size of its stack. A cycle ends here too. */
 const DEPTH_MAX = 100;
-/** As in `users/limits.rs`. */
 const BYTES_MAX = 32_000;
+const KEY_BYTES_MAX = 1000;
 
 /** @param {unknown} value @param {number} depth */
 function check(value, depth) {
@@ -31,10 +32,18 @@ export function jsonOf(value) {
   return json;
 }
 
+/** The error of a change that has no effect. @param {string} message */
+export const failure = (message) => Object.assign(new Error(message), { status: 'failed' });
+
 /** @param {string} json */
 export function checkSize(json) {
-  if (new TextEncoder().encode(json).length <= BYTES_MAX) return json;
-  throw Object.assign(new Error(`A value has at most ${BYTES_MAX} bytes.`), { status: 'failed' });
+  if (bytesOf(json) <= BYTES_MAX) return json;
+  throw failure(`A value has at most ${BYTES_MAX} bytes.`);
+}
+
+/** @param {string} key */
+export function checkKey(key) {
+  if (bytesOf(checkText('key', key)) > KEY_BYTES_MAX) throw failure(`A key has at most ${KEY_BYTES_MAX} bytes.`);
 }
 
 /** The frozen value. A text that is not JSON counts as missing, so that it cannot hide other keys. @param {string | null} json */

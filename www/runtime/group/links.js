@@ -15,28 +15,29 @@ import { PULSE_MS } from './pulse.js';
  * @property {string[][]} routes
  * @property {number} roundTripMs
  * @property {number} sentMs - that of the latest hello that it has answered
- * @property {number} answeredMs
+ * @property {number} dueMs - when it is dropped, unless it answers again
  * @property {number} directMs - when it last answered without a relay
  * @property {number} busyMs - when either end last had a backlog of the other's data
- * @property {number} heartbeatMs - how often it needs its host's ping
  * @property {number} chars - received since the last pulse
  */
 
 /** The interval at which unused names are greeted. */
 const SEARCH_MS = 1000;
-/** The longest ping timeout that WaterCraft takes: 100 ticks. */
-export const TIMEOUT_MS_MAX = 100 * PULSE_MS;
-/** A new connection takes this many round trips until its first ping is answered. */
+/** No round trip makes a timeout longer than this. */
+export const TIMEOUT_MS_MAX = 20_000;
+/** A new connection takes this many round trips until its first greeting is answered. */
 const ROUND_TRIPS = 3;
 /** The estimate of a round trip rises at once, and falls by this factor with each answer. */
 const DECAY = 0.7;
-/** With this much data in one pulse, pings may be queued behind more. */
+/** With this much data in one pulse, greetings may be queued behind more. */
 export const BUSY_CHARS = 2000;
 
 export class Links {
   isRunning = false;
   /** @type {Map<string, Link>} */
   #links = new Map();
+  /** The latest boots that have said goodbye. A relayed answer can arrive after that. @type {string[]} */
+  #departed = [];
   #owner;
 
   /**
@@ -45,10 +46,11 @@ export class Links {
    * @param {string} owner.boot
    * @param {readonly string[]} owner.members
    * @param {number} owner.timeoutMs - on a link without delay
-   * @param {number} owner.heartbeatMs - the shortest interval between heartbeats on an idle link
+   * @param {number} owner.heartbeatMs - the interval at which it greets its host
    * @param {import('./pulse.js').Pulse} owner.pulse
    * @param {(to: string, body: Greeting, path: string[]) => void} owner.send
-   * @param {(name: string, boot: string) => void} owner.onReplaced - another peer has that one's name now
+   * @param {(id: string) => string | undefined} owner.grant - the `pair` of a welcome
+   * @param {(name: string) => void} owner.onReplaced - another peer has that one's name now
    */
   constructor(owner) {
     this.#owner = owner;
@@ -72,36 +74,41 @@ export class Links {
     return this.#owner.members.some((name) => !this.#links.has(name) && this.pathTo(name).length > 1);
   }
 
+  /** The longest. */
+  roundTripMs() {
+    return Math.max(0, ...Array.from(this.#links.values(), (link) => link.roundTripMs));
+  }
+
   timeoutMs() {
-    const longestMs = Math.max(0, ...Array.from(this.#links.values(), (link) => link.roundTripMs));
-    const extraMs = Math.round((ROUND_TRIPS * longestMs) / PULSE_MS) * PULSE_MS;
+    const extraMs = Math.round((ROUND_TRIPS * this.roundTripMs()) / PULSE_MS) * PULSE_MS;
     return Math.min(TIMEOUT_MS_MAX, this.#owner.timeoutMs + extraMs);
   }
 
-  /** It grows with the group, so that a peer sends about ten greetings a second at most. */
-  #spacingMs() {
-    return Math.max(2, Math.ceil(this.#links.size / 2)) * PULSE_MS;
-  }
-
-  /** Between two greetings of a peer. */
-  intervalMs() {
-    return Math.max(this.#owner.heartbeatMs, this.#spacingMs());
+  /**
+   * Between two greetings of a peer. It grows with the group, so that a peer sends about ten a second at most. The loss of
+   * the host has to show sooner.
+   * @param {string} [name]
+   */
+  #intervalMs(name) {
+    const { heartbeatMs, name: me } = this.#owner;
+    const spacingMs = Math.ceil(this.#links.size / 2) * PULSE_MS;
+    const isHost = spacingMs > heartbeatMs && name !== undefined && name < me && name === this.running()[0];
+    return isHost ? heartbeatMs : Math.max(heartbeatMs, spacingMs);
   }
 
   /** For how long an answer shows that a link works. */
   freshMs() {
-    return 2 * this.intervalMs();
+    return 2 * this.#intervalMs();
   }
 
-  /** @param {string} name */
-  isFresh(name) {
-    const link = this.#links.get(name);
-    return link !== undefined && this.#owner.pulse.nowMs - Math.max(link.answeredMs, link.busyMs) <= this.freshMs();
+  /** For how long a peer stays without a further sign. @param {string} name */
+  #keptMs(name) {
+    return Math.max(this.timeoutMs(), 2 * this.#intervalMs(name));
   }
 
-  /** Between two pings of an idle host. @param {string} name */
-  heartbeatMs(name) {
-    return Math.min(this.#owner.heartbeatMs, this.#links.get(name)?.heartbeatMs ?? PULSE_MS);
+  /** Whether either end has a backlog of the other's data. @param {string} name */
+  isBusy(name) {
+    return this.#owner.pulse.nowMs - (this.#links.get(name)?.busyMs ?? -Infinity) <= 2 * PULSE_MS;
   }
 
   /** Sends through other peers at once. @param {string} name */
@@ -133,9 +140,7 @@ export class Links {
       .filter((name) => name !== to)
       .map((name) => this.pathTo(name))
       .filter(([first = '']) => this.#isDirect(this.#links.get(first)));
-    const { heartbeatMs } = this.#owner;
-    const pace = heartbeatMs > PULSE_MS && { heartbeatMs };
-    this.#owner.send(to, { ...body, ...pace, isRunning: this.isRunning, routes }, path);
+    this.#owner.send(to, { ...body, isRunning: this.isRunning, routes }, path);
   }
 
   /** @param {string} to */
@@ -148,7 +153,6 @@ export class Links {
 
   onPulse() {
     const { name: me, members, pulse } = this.#owner;
-    const keptMs = this.timeoutMs() + 2 * this.#spacingMs();
     for (const name of members) {
       const link = this.#links.get(name);
       if (!link) {
@@ -158,8 +162,8 @@ export class Links {
       const isBusy = link.chars >= BUSY_CHARS;
       link.chars = 0;
       if (isBusy) link.busyMs = pulse.nowMs;
-      if (pulse.nowMs - Math.max(link.answeredMs, link.busyMs) > keptMs) this.#links.delete(name);
-      else if (isBusy || pulse.nowMs % this.intervalMs() === 0) this.greet(name, isBusy);
+      if (pulse.nowMs > Math.max(link.dueMs, link.busyMs + this.timeoutMs())) this.#links.delete(name);
+      else if (isBusy || pulse.nowMs % this.#intervalMs(name) === 0) this.greet(name, isBusy);
     }
   }
 
@@ -171,38 +175,41 @@ export class Links {
 
   /** @param {Packet & Greeting} packet */
   handleHello({ from, boot, sentMs, isRelayed, isRunning, isBusy }) {
-    this.#send(from, { type: 'welcome', about: boot, sentMs, isRelayed }, isRelayed ? this.pathTo(from) : [from]);
+    const pair = this.#owner.grant(`${from} ${boot}`);
+    this.#send(from, { type: 'welcome', about: boot, pair, sentMs, isRelayed }, isRelayed ? this.pathTo(from) : [from]);
     const link = this.#links.get(from);
     if (link?.boot !== boot) return;
     link.isRunning ||= isRunning === true;
     if (isBusy) link.busyMs = this.#owner.pulse.nowMs;
   }
 
-  /** @param {Packet & Greeting} packet */
-  handleWelcome({ from, boot, about, sentMs, isRelayed, isRunning, routes = [], heartbeatMs = PULSE_MS }) {
+  /** @param {Packet & Greeting} packet @returns {boolean} whether it answers a greeting of this peer */
+  handleWelcome({ from, boot, about, sentMs, isRelayed, isRunning, routes = [] }) {
     const { pulse, members, onReplaced } = this.#owner;
     let link = this.#links.get(from);
     const answersOwnHello = about === this.#owner.boot && sentMs <= performance.now() + 1;
-    if (!answersOwnHello) return;
+    if (!answersOwnHello || this.#departed.includes(boot)) return false;
     if (link?.boot !== boot) {
       // This is a late answer of the name's previous owner.
-      if (link && sentMs <= link.sentMs) return;
-      if (link) onReplaced(from, link.boot);
-      const times = { roundTripMs: 0, sentMs, answeredMs: 0, directMs: -Infinity, busyMs: 0 };
-      link = { boot, isRunning: false, routes: [], chars: 0, heartbeatMs, ...times };
+      if (link && sentMs <= link.sentMs) return false;
+      if (link) onReplaced(from);
+      const times = { roundTripMs: 0, sentMs, dueMs: 0, directMs: -Infinity, busyMs: -Infinity };
+      link = { boot, isRunning: false, routes: [], chars: 0, ...times };
       this.#links.set(from, link);
     }
     link.isRunning ||= isRunning === true;
     link.routes = routes.filter((path) => path.every((name) => name !== from && members.includes(name)));
     link.sentMs = Math.max(link.sentMs, sentMs);
-    link.answeredMs = pulse.nowMs;
     if (!isRelayed) link.directMs = pulse.nowMs;
     const measuredMs = Math.min(performance.now() - sentMs, TIMEOUT_MS_MAX / ROUND_TRIPS);
     link.roundTripMs = Math.max(measuredMs, DECAY * link.roundTripMs);
+    link.dueMs = pulse.nowMs + this.#keptMs(from);
+    return true;
   }
 
   /** @param {string} name @param {string} boot */
   forget(name, boot) {
+    this.#departed = [boot, ...this.#departed.slice(0, this.#owner.members.length)];
     if (this.#links.get(name)?.boot === boot) this.#links.delete(name);
   }
 }

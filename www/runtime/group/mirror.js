@@ -2,7 +2,7 @@
 
 import { parseValue } from './json.js';
 
-/** @import { Update } from './replica.js' */
+/** @import { Update } from './ledger.js' */
 
 export class Mirror {
   name = '';

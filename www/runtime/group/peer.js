@@ -1,19 +1,25 @@
 /**
- * One peer under one name. It first collects the values of its stores and of all peers that answer, and only then starts
- * its node. So it is never empty, and the group does not wait for a newcomer that is about to become host.
+ * One peer under one name. It first collects the values of its stores and of all peers that answer, and only then takes
+ * part in the agreement. So the group does not wait for a newcomer that is about to become host.
  */
 
 import { checkMethods, messageOf } from '../checks.js';
 import { PACKET_FORMAT } from '../packet.js';
+import { Agreement } from './agreement.js';
+import { nameOf } from './choice.js';
 import { Copies } from './copies.js';
+import { Copy, uncovered } from './copy.js';
+import { Journal } from './journal.js';
+import { parseValue } from './json.js';
 import { BUSY_CHARS, Links } from './links.js';
 import { Presence } from './presence.js';
-import { PULSE_MS } from './pulse.js';
-import { Reach } from './reach.js';
-import { Replica } from './replica.js';
+import { randomWord } from './random.js';
+import { recordsOf } from './records.js';
+import { Tie } from './tie.js';
 import { Wire } from './wire.js';
 
 /** @import { Group, Problem, Transport } from '../types/runtime.js' */
+/** @import { Past } from './agreement.js' */
 /** @import { Greeting, Ordered, Packet } from './wire.js' */
 
 /**
@@ -25,22 +31,22 @@ import { Wire } from './wire.js';
  * @property {import('./storage.js').Storage} storage
  * @property {(links: Links, waitedMs: number, past: {hasValues: boolean, isReturning: boolean}) => boolean | Promise<boolean>} expectsMore -
  *   whether a starting peer should wait for further answers
+ * @property {import('./site.js').Site} [site] - of a tab
  * @property {import('./devices.js').Device} [device]
  */
-/** `host` is null while the peer is in no group. @typedef {{name: string, host: string | null, peers: string[], presence: [string, string][], status: Group['status']}} Members */
+/** `host` is null while nobody decides the peer's changes. @typedef {{name: string, host: string | null, peers: string[], presence: [string, string][], status: Group['status']}} Members */
 /**
  * What all of a group's successive peers share.
  * @typedef {object} Context
  * @property {string} id
- * @property {import('./program.js').Program} program
+ * @property {string} protocol - packets and stores have it, so those of another group are refused
+ * @property {string} version - the lab's
  * @property {import('./pulse.js').Pulse} pulse
  * @property {number} timeoutMs
- * @property {number} heartbeatMs - between the heartbeats of an idle link
+ * @property {number} heartbeatMs - between the greetings of the host
  * @property {boolean} joinOnly
- * @property {Map<string, number>} known - a device's peers that have not said goodbye; see reach.js
- * @property {import('./conflicts.js').Conflicts} conflicts
  * @property {(members: Members) => void} onMembers
- * @property {(update: import('./replica.js').Update) => void} onUpdate
+ * @property {(update: import('./ledger.js').Update) => void} onUpdate
  * @property {(problem: Problem) => void} onProblem
  */
 
@@ -51,42 +57,42 @@ const ASKS_MAX = 20;
  * real time, because pulses are rare on an overloaded machine. One long sleep counts only as `gapMsMax`.
  */
 const JOINING = { timeouts: 15, minMs: 60_000, gapMsMax: 15_000 };
-/** How long a closing page's listeners may send changes after its goodbye. */
-const LINGER_MS = 50;
 
 export class Peer {
   name;
   presence;
-  /** @type {Replica | undefined} */
-  replica;
-  /** The values while no node runs. */
-  snapshot = '';
+  /** @type {Agreement | undefined} */
+  #agreement;
+  /** @type {Journal | undefined} */
+  #journal;
+  /** @type {Past | undefined} */
+  #past;
+  /** @type {Tie | undefined} */
+  #tie;
+  #id;
   #seat;
   #context;
   #header;
   #wire;
   #links;
   #copies;
-  /** @type {Reach | undefined} */
-  #reach;
-  /** @type {Group['status']} */
-  #status = 'online';
   #joiningMs = 0;
   #pulsedUnixMs = Date.now();
-  /** The peers whose values it has collected. @type {Set<string>} */
-  #collected = new Set();
+  /** Its latest host, and when it last had one. */
+  #hostName = '';
+  #hostedMs = -Infinity;
+  /** The copies of the peers that it has asked while it starts. @type {Map<string, string>} */
+  #collected = new Map();
   /** When each peer that it has no link with began to greet. @type {Map<string, number>} */
   #greetedMs = new Map();
-  /** @type {Map<string, {boot: string, dueMs: number}>} */
-  #lingering = new Map();
-  /** The names whose owners have said goodbye or were replaced. @type {Set<string>} */
-  #departed = new Set();
+  /** The peers that it has said goodbye to. @type {string[] | null} */
+  #told = null;
   #refusal = '';
   #isListening = false;
   #hasJoined = false;
   #stopPulse = () => {};
   /** @type {Promise<unknown> | undefined} */
-  #reading;
+  #opening;
   /** @type {Error | undefined} */
   #end;
   /** @type {Promise<void> | undefined} */
@@ -95,16 +101,16 @@ export class Peer {
   /** @param {Seat} seat @param {Context} context */
   constructor(seat, context) {
     const { name, members } = seat;
-    const { program, pulse, timeoutMs, heartbeatMs, known } = context;
-    const boot = Math.random().toString(36).slice(2).padEnd(1, '0');
+    const { protocol, version, pulse, timeoutMs, heartbeatMs } = context;
+    const boot = randomWord();
     this.name = name;
+    this.#id = `${name} ${boot}`;
     this.#seat = seat;
     this.#context = context;
-    const { name: protocol, version } = program;
     this.#header = { format: PACKET_FORMAT, protocol, version, members: members.join(' '), from: name, boot };
     this.#wire = new Wire(this.#header, {
       pathTo: (to) => this.#links.pathTo(to),
-      onPacket: (packet) => this.#handle(packet),
+      onPacket: (packet, chars) => this.#handle(packet, chars),
       report: this.#report,
     });
     this.#links = new Links({
@@ -117,17 +123,14 @@ export class Peer {
       // A channel can open while the store is being read, and the answer to a greeting would then be dropped.
       send: (to, body, path) =>
         this.#isListening && this.#wire.send(to, { ...body, presenceSeen: this.presence.seenOf(to) }, path),
-      onReplaced: (peer, oldBoot) => this.#handleGone(peer, oldBoot),
+      grant: (id) => this.#tie?.grant(id),
+      onReplaced: (peer) => this.#copies.abandon(peer),
     });
-    if (seat.device) {
-      const onWake = () => this.replica?.handleWake();
-      seat.device.attach(boot, this.#links);
-      this.#reach = new Reach(seat.device, { links: this.#links, pulse, heartbeatMs, known, onWake });
-    }
+    seat.device?.attach(boot, this.#links);
     this.#copies = new Copies({
       pulse,
       timeoutMs: () => this.#links.timeoutMs(),
-      snapshot: () => this.replica?.snapshot() ?? this.snapshot,
+      snapshot: () => this.#text(),
       send: (to, body) => this.#wire.send(to, body),
       deliver: (packet) => this.#deliver(packet),
     });
@@ -140,82 +143,129 @@ export class Peer {
     });
   }
 
+  /** What it would store now; null until it has read its store. @returns {import('./records.js').Stored | null} */
+  stored() {
+    if (!this.#past) return null;
+    const { term, copy } = this.#agreement ?? this.#past;
+    return { ids: [this.#id, ...this.#past.formers], term, copy };
+  }
+
+  #text() {
+    return this.stored()?.copy.toText() ?? '';
+  }
+
   /**
-   * @param {string[]} inherited - the snapshot of this page's previous peer
+   * @param {import('./records.js').Stored | null} inherited - from this page's previous peer
    * @param {boolean} isReturning - whether one of this page's peers has joined before
-   * @returns {Promise<boolean>} false if another has to try again
    */
   async join(inherited, isReturning) {
-    const { name, members, transport, storage } = this.#seat;
-    const { id, program, pulse, conflicts, joinOnly, onUpdate } = this.#context;
+    const { name, members, transport, storage, site } = this.#seat;
+    const { id, pulse, joinOnly } = this.#context;
     const links = this.#links;
     const endpoint = await transport.open(name, (text) => this.#isListening && this.#wire.receive(text));
     checkMethods('result of open()', endpoint, ['send', 'close']);
     if (this.#end) endpoint.close();
     else this.#wire.endpoint = endpoint;
-    const { disk, snapshots } = await this.#read(() => storage.open());
-    this.snapshot = program.merge([...inherited, ...snapshots]);
+    await site?.enter(this.#id);
+    this.#throwIfEnded();
+    const opening = storage.open(this.#id, inherited);
+    this.#opening = opening;
+    const { disk, past } = await opening;
+    this.#past = past;
+    this.#throwIfEnded();
     this.#isListening = true;
     this.#stopPulse = pulse.listen(() => this.#onPulse());
     for (const member of members) links.greet(member);
-    const empty = program.merge([]);
-    await this.#collect({ hasValues: this.snapshot !== empty, isReturning });
-    const mayFound = () => !joinOnly || isReturning || this.snapshot !== empty;
+    const hasValues = past.copy.era !== '';
+    await this.#collect({ hasValues, isReturning });
+    const mayFound = !joinOnly || isReturning || hasValues;
     // The founder may be starting at the same moment.
-    if (!mayFound()) await this.#waitFor(() => links.names().length === 0 || links.running().length > 0);
-    if (this.#end) throw this.#end;
+    if (!mayFound) await this.#waitFor(() => links.names().length === 0 || links.running().length > 0);
+    this.#throwIfEnded();
     if (this.#refusal && links.names().length === 0) throw new Error(this.#refusal);
-    const [contact = null] = links.running();
-    if (contact === null) {
-      const more = await this.#read(() => storage.readAgain(this.#collected.size));
-      if (more.length > 0) this.snapshot = program.merge([this.snapshot, ...more]);
-      if (!mayFound()) throw new Error(`No peer of the group “${id}” is running. Try again when one is.`);
+    const noPeer = () => new Error(`No peer of the group “${id}” is running. Try again when one is.`);
+    if (!mayFound && links.running().length === 0) throw noPeer();
+
+    const agreement = this.#startAgreement(disk, past, mayFound);
+    const isSettled = () => agreement.isMember() || agreement.isBlocked();
+    while (!this.#end && !isSettled()) await pulse.next();
+    this.#throwIfEnded();
+    if (agreement.host() === null) {
+      if (!mayFound && agreement.copy.era === '' && links.running().length === 0) throw noPeer();
+      this.#showUnconfirmed(agreement);
     }
-    this.replica = new Replica(
-      { snapshot: this.snapshot, contact, disk },
-      {
-        program,
-        name,
-        members,
-        pulse,
-        links,
-        reach: this.#reach,
-        conflicts,
-        send: (to, body) => this.#sendInOrder(to, body),
-        onUpdate,
-        onMembers: () => this.#showMembers(),
-        report: this.#report,
-        onError: (error) => this.#fail(error),
-      },
-    );
-    links.isRunning = true;
-    for (const peer of links.names()) links.greet(peer);
-    while (this.replica.host === null && !this.#end) await pulse.next();
-    await this.#waitFor(() => this.#hasMet(links.names()) && !this.#awaitsAnswer());
-    await this.#read(async () => this.replica?.flushed());
-    if (await this.#hasMissedValues(contact)) return false;
+    this.#collected.clear();
     this.#hasJoined = true;
     this.#showMembers();
-    return true;
   }
 
-  /** A tab may have stored a change and left, after it sent its copy and before it met the node. @param {string | null} contact */
-  async #hasMissedValues(contact) {
-    const hasLeft = (/** @type {string} */ name) => this.#departed.has(name) || !this.#links.get(name);
-    if (!(contact === null ? [...this.#collected, ...this.#departed] : [contact]).some(hasLeft)) return false;
-    const stored = await this.#read(() => this.#seat.storage.readAgain(Infinity));
-    const own = this.replica?.snapshot() ?? this.snapshot;
-    return stored.length > 0 && this.#context.program.merge([own, ...stored]) !== own;
+  #throwIfEnded() {
+    if (this.#end) throw this.#end;
   }
 
-  /** Uses the store, which `stop` then does not close meanwhile. @template T @param {() => Promise<T>} work */
-  async #read(work) {
-    if (this.#end) throw this.#end;
-    const reading = work();
-    this.#reading = reading;
-    const result = await reading;
-    if (this.#end) throw this.#end;
-    return result;
+  /** @param {import('./journal.js').Disk | null} disk @param {Past} past @param {boolean} mayFound */
+  #startAgreement(disk, past, mayFound) {
+    const { site = null, device } = this.#seat;
+    const { pulse, onUpdate, onProblem } = this.#context;
+    const links = this.#links;
+    this.#journal = new Journal({
+      disk,
+      snapshot: () => recordsOf(/** @type {import('./records.js').Stored} */ (this.stored())),
+      onError: (cause) =>
+        this.#fail(new Error(`A write to the store of ${this.name} failed: ${messageOf(cause)}`, { cause })),
+    });
+    const agreement = new Agreement(past, {
+      id: this.#id,
+      peers: () => [this.#id, ...links.running().map((name) => `${name} ${links.get(name)?.boot}`)].sort(),
+      send: (to, message, text) => this.#sendInOrder(nameOf(to), { type: 'agree', message, ...(text && { text }) }),
+      journal: this.#journal,
+      nowMs: () => pulse.nowMs,
+      timeoutMs: () => links.timeoutMs(),
+      isBusy: (id) => links.isBusy(nameOf(id)) || this.#copies.isFetching(nameOf(id)),
+      expectsMore: () => links.names().length > links.running().length || this.#awaitsAnswer(),
+      mayFound: () => mayFound && (device?.hasFoundAll() ?? true),
+      areNamesOwned: !site && !device,
+      hasWitness: device !== undefined,
+      site,
+      onUpdate,
+      onDiscarded: (key, json) => {
+        const message = `A merge has discarded a value of “${key}”, which another peer had changed meanwhile.`;
+        // The program may answer with a change, which must not begin in the middle of a step.
+        queueMicrotask(() => onProblem({ name: this.name, kind: 'discarded', message, key, value: parseValue(json) }));
+      },
+      onChange: () => queueMicrotask(() => this.#handleChange()),
+    });
+    this.#agreement = agreement;
+    if (device)
+      this.#tie = new Tie({
+        pair: () => [agreement.pair()].find((roll) => roll?.id !== agreement.wonTie),
+        register: (rollId) => device.registerTie(rollId),
+        roundTripMs: () => links.roundTripMs(),
+        onWon: (rollId) => agreement.winTie(rollId),
+      });
+    links.isRunning = true;
+    for (const peer of links.names()) links.greet(peer);
+    agreement.review();
+    return agreement;
+  }
+
+  /** Without a host, it shows the latest values that it has seen. @param {Agreement} agreement */
+  #showUnconfirmed(agreement) {
+    const collected = [...this.#collected.values()].flatMap((text) => this.#parse(text));
+    const [first = agreement.copy, ...others] = uncovered([...agreement.copies(), ...collected]);
+    const shown = Copy.parse(first.toText());
+    for (const other of others) shown.merge(other);
+    this.#context.onUpdate({ all: shown.pairs() });
+  }
+
+  /** @param {string} text */
+  #parse(text) {
+    try {
+      return [Copy.parse(text)];
+    } catch (error) {
+      this.#report('malformed', `${this.name} drops a malformed copy. ${messageOf(error)}`);
+      return [];
+    }
   }
 
   /** @param {Parameters<Seat['expectsMore']>[2]} past */
@@ -226,7 +276,7 @@ export class Peer {
     const asks = new Map();
     for (; ; await pulse.next()) {
       const expectsMore = await this.#seat.expectsMore(this.#links, pulse.nowMs - startMs, past);
-      if (this.#end) throw this.#end;
+      this.#throwIfEnded();
       const lacking = this.#links.names().filter((name) => !this.#collected.has(name));
       if (lacking.length === 0 && !expectsMore && !this.#awaitsAnswer()) return;
       for (const name of lacking) {
@@ -245,11 +295,6 @@ export class Peer {
     return [...this.#greetedMs.values()].some((greetedMs) => greetedMs > sinceMs);
   }
 
-  /** @param {string[]} names */
-  #hasMet(names) {
-    return names.every((name) => this.replica?.peers.includes(name));
-  }
-
   /** Waits for two timeouts at most. @param {() => boolean} isReady */
   async #waitFor(isReady) {
     const { pulse } = this.#context;
@@ -257,31 +302,43 @@ export class Peer {
     while (!this.#end && !isReady() && pulse.nowMs - startMs < 2 * this.#links.timeoutMs()) await pulse.next();
   }
 
-  /** Whether this is a device that must not decide an update now. */
-  isCutOff() {
-    this.#reach?.noticeWake();
-    return !this.#end && (this.replica?.isCutOff() ?? false);
+  /** A key's latest version, which need not be confirmed yet. @param {string} key */
+  heldValue(key) {
+    return this.#agreement?.copy.values.get(key);
   }
 
-  untilUnited() {
-    return this.#waitFor(() => this.isUnited());
+  /** @type {Agreement['request']} */
+  async request(change) {
+    if (this.#end || !this.#agreement) return 'failed';
+    const outcome = this.#agreement.request(change);
+    if (this.#told) this.#sendLastRequest(this.#told);
+    return outcome;
   }
 
-  /** False if the peer has reason to think that it is on one side of a split, which is about to end. */
-  isUnited() {
-    const links = this.#links;
-    /** @param {string} name */
-    const isCurrent = (name) => (links.get(name)?.answeredMs ?? 0) > this.#context.pulse.stalledMs() + PULSE_MS;
-    return !this.isCutOff() && this.#hasMet(links.running()) && links.running().every(isCurrent);
+  /** Resolves once it has a host, or has stopped. */
+  async takeOver() {
+    this.#agreement?.takeOver();
+    while (!this.#end && this.#agreement?.host() === null) await this.#context.pulse.next();
   }
 
-  /** Says goodbye for a page that is closing. The peer can still send changes. */
-  farewell(lingers = true) {
-    if (!this.#isListening) return;
+  /** Says goodbye. @param {boolean} isClosing - the page cannot wait for its changes, so the others get them */
+  farewell(isClosing) {
+    const names = [...new Set([...this.#links.names(), ...this.#greetedMs.keys()])];
+    // A closing page that is alone can still store a change.
+    if (!this.#isListening || (isClosing && names.length === 0)) return;
     this.#isListening = false;
     this.#stopPulse();
-    for (const name of new Set([...this.#links.names(), ...this.#greetedMs.keys(), ...(this.replica?.peers ?? [])]))
-      if (name !== this.name) this.#wire.send(name, { type: 'gone', lingers });
+    this.#tie?.close();
+    const farewell = this.#agreement?.leave();
+    for (const name of names) this.#wire.send(name, { type: 'gone', ...(farewell && { farewell }) });
+    if (isClosing) this.#told = names;
+    this.#sendLastRequest(this.#told ?? []);
+  }
+
+  /** @param {string[]} names */
+  #sendLastRequest(names) {
+    const message = names.length > 0 && this.#agreement?.lastRequest();
+    if (message) for (const name of names) this.#wire.send(name, { type: 'agree', message });
     this.#wire.flush();
   }
 
@@ -293,9 +350,10 @@ export class Peer {
 
   async #close() {
     this.farewell(false);
+    this.#agreement?.stop();
     this.#context.pulse.wake();
-    if (this.replica) this.snapshot = await this.replica.stop();
-    await Promise.allSettled([this.#reading]);
+    await Promise.allSettled([this.#opening, this.#journal?.flushed()]);
+    this.#seat.site?.close();
     // The name stays taken until the last write has ended.
     await this.#seat.storage.close().catch((error) => {
       this.#report('store', `${this.name} could not close its store: ${messageOf(error)}`);
@@ -318,11 +376,35 @@ export class Peer {
   /** @type {import('./wire.js').Report} */
   #report = (kind, message) => this.#context.onProblem({ name: this.name, kind, message });
 
+  #handleChange() {
+    // Neither of two devices can go on alone before the other has answered it.
+    for (const id of this.#tie?.lackingContact()?.members ?? []) if (id !== this.#id) this.#links.greet(nameOf(id));
+    this.#showMembers();
+    this.#context.pulse.wake();
+  }
+
   #showMembers() {
-    if (!this.#hasJoined || !this.replica || this.#end) return;
-    const { host, peers } = this.replica;
-    this.#status = this.#reach?.status() ?? 'online';
-    this.#context.onMembers({ name: this.name, host, peers, presence: this.presence.of(peers), status: this.#status });
+    const agreement = this.#agreement;
+    if (!agreement || this.#end || !this.#isListening) return;
+    const { nowMs } = this.#context.pulse;
+    const host = agreement.host();
+    if (host !== null) {
+      this.#hostName = nameOf(host);
+      this.#hostedMs = nowMs;
+    }
+    if (agreement.isBlocked()) this.#hostedMs = -Infinity;
+    if (!this.#hasJoined) return;
+    const peers = [this.name, ...this.#links.running()].sort();
+    // An election usually takes a moment, and is no news for the program.
+    const isOnline = nowMs - this.#hostedMs <= this.#links.timeoutMs();
+    const status = this.#seat.device?.server.isUp === false ? 'no-server' : 'online';
+    this.#context.onMembers({
+      name: this.name,
+      host: isOnline && peers.includes(this.#hostName) ? this.#hostName : null,
+      peers,
+      presence: this.presence.of(peers),
+      status: isOnline ? status : 'offline',
+    });
   }
 
   /** @param {string} to @param {Ordered} body */
@@ -331,15 +413,12 @@ export class Peer {
   }
 
   #onPulse() {
-    this.#reach?.noticeWake();
-    for (const [name, { boot, dueMs }] of this.#lingering) if (performance.now() >= dueMs) this.#handleGone(name, boot);
     this.#links.onPulse();
     this.#copies.onPulse();
     this.presence.sendDue();
-    for (const name of this.replica?.peers ?? []) if (!this.#departed.has(name)) this.#reach?.include(name);
-    this.#reach?.onPulse(this.replica?.isUpdating() ?? false);
-    this.replica?.onPulse();
-    if (this.#reach && this.#reach.status() !== this.#status) this.#showMembers();
+    this.#tie?.onPulse();
+    this.#agreement?.onPulse();
+    this.#showMembers();
     if (!this.#hasJoined) this.#limitJoining();
   }
 
@@ -351,10 +430,9 @@ export class Peer {
       this.#fail(new Error(`${this.name} cannot join: the group does not settle. Try again later.`));
   }
 
-  /** @param {Packet} packet */
-  #handle(packet) {
-    const { from, boot } = packet;
-    this.#reach?.noticeWake();
+  /** @param {Packet} packet @param {number} chars - its share of what has arrived */
+  #handle(packet, chars) {
+    const { from } = packet;
     if (packet.type === 'refuse' || from === this.name) return this.#handleNameClash(packet);
     if (!this.#hasJoined) this.#context.pulse.wake();
     if (this.#copies.isFetching(from)) this.#links.countData(from, BUSY_CHARS);
@@ -366,19 +444,17 @@ export class Peer {
       case 'presence':
         return this.presence.receive(packet);
       case 'askCopy':
-        return this.#sendInOrder(from, { type: 'copy', message: this.replica?.snapshot() ?? this.snapshot });
+        return this.#sendInOrder(from, { type: 'copy', text: this.#text() });
       case 'want':
         return this.#copies.handleWant(from, packet.hashes);
       case 'piece':
         return this.#copies.handlePiece(packet.text);
       case 'gone':
-        if (!packet.lingers) return this.#handleGone(from, boot);
-        return void this.#lingering.set(from, { boot, dueMs: performance.now() + LINGER_MS });
-      default:
-        if (packet.type === 'copy' && this.replica) return;
-        // A former host would decide the proposals that were queued while it was away.
-        if (packet.type === 'message' && this.#reach?.isStale(from)) return;
-        if (packet.type === 'message') this.#links.countData(from, packet.message.length);
+        return this.#handleGone(packet);
+      case 'copy':
+        return this.#agreement ? undefined : this.#copies.receive(packet);
+      case 'agree':
+        this.#links.countData(from, chars);
         return this.#copies.receive(packet);
     }
   }
@@ -389,7 +465,7 @@ export class Peer {
     if (packet.type === 'refuse' && packet.about === boot) {
       this.#refusal = `${this.name} was refused: ${packet.reason}`;
       if (packet.from === this.name) this.#fail(new Error(this.#refusal));
-    } else if (packet.type === 'hello' && packet.boot !== boot && (this.replica || boot < packet.boot)) {
+    } else if (packet.type === 'hello' && packet.boot !== boot && (this.#agreement || boot < packet.boot)) {
       this.#wire.refuse(packet, `The name ${this.name} is in use.`);
     }
   }
@@ -397,41 +473,40 @@ export class Peer {
   /** @param {Packet & Greeting} packet */
   #handleGreeting(packet) {
     const { from, boot } = packet;
+    const before = this.#links.running().map((name) => this.#links.get(name));
     if (packet.type === 'hello') this.#links.handleHello(packet);
-    else this.#links.handleWelcome(packet);
+    else if (this.#links.handleWelcome(packet)) this.#tie?.handleGrant(packet.pair, packet.sentMs);
     const link = this.#links.get(from);
     if (link?.boot === boot) {
       this.#greetedMs.delete(from);
-      this.#reach?.handleAnswer(from);
       this.presence.repair(from, packet.presenceSeen);
-      if (link.isRunning) this.replica?.meet(from);
+      if (before.includes(link) === link.isRunning) return;
+      this.#agreement?.review();
+      this.#showMembers();
     } else if (!this.#greetedMs.has(from)) {
       this.#greetedMs.set(from, this.#context.pulse.nowMs);
       this.#links.greet(from);
     }
   }
 
-  /** @param {string} from @param {string} boot */
-  #handleGone(from, boot) {
-    this.#departed.add(from);
-    this.#lingering.delete(from);
+  /** @param {Packet & {type: 'gone'}} packet */
+  #handleGone({ from, boot, farewell }) {
     this.#greetedMs.delete(from);
     this.#copies.abandon(from);
-    if ((this.#links.get(from)?.boot ?? boot) === boot) this.#reach?.handleGoodbye(from);
     this.#links.forget(from, boot);
-    this.replica?.receive({ ...this.#header, from, boot, type: 'gone' });
+    if (farewell?.id === `${from} ${boot}`) this.#agreement?.hearFarewell(farewell);
+    this.#agreement?.review();
+    this.#showMembers();
   }
 
   /** @param {Packet & Ordered} packet */
   #deliver(packet) {
-    if (packet.type !== 'copy') return this.replica?.receive(packet);
-    if (this.replica) return;
+    const { from, boot, text = '' } = packet;
+    if (packet.type === 'copy') return void this.#collected.set(from, text);
     try {
-      if (packet.message !== this.snapshot)
-        this.snapshot = this.#context.program.merge([this.snapshot, packet.message]);
-      this.#collected.add(packet.from);
+      this.#agreement?.receive(`${from} ${boot}`, packet.message, text);
     } catch (error) {
-      this.#report('malformed', `${this.name} drops a copy from ${packet.from}. ${messageOf(error)}`);
+      this.#report('malformed', `${this.name} drops a message from ${from}. ${messageOf(error)}`);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Cuts copies of the register into pieces. Each entry decides whether one ends with it, so similar copies share most pieces. */
+/** Cuts copies of the values into pieces. Each entry decides whether one ends with it, so similar copies share most pieces. */
 
 const PIECE_CHARS_MEAN = 4000;
 const PIECE_CHARS_MAX = 12_000;
@@ -12,7 +12,7 @@ const GOLDEN_RATIO = 0x9e3779b1;
 const MURMUR_FACTOR = 0x85ebca6b;
 
 /** 64 bits and the length. `crypto.subtle` is asynchronous and needs HTTPS, and peers trust each other. @param {string} text */
-function hashOf(text) {
+export function hashOf(text) {
   let high = 1;
   let low = 1;
   for (let index = 0; index < text.length; index += 1) {

@@ -1,8 +1,9 @@
 /** The places of a group's tabs within one site. A Web Lock holds each, so even a tab that crashes gives it back. */
 
-import { PLACES } from './program.js';
-
 /** @typedef {{name: string, release: () => void}} Place */
+
+/** The names of a group without a list of members. */
+export const PLACES = [...'abcdefghijklmnop'];
 
 /** A place is still taken for a moment after a reload. */
 const PLACE_WAIT_MS = 3000;

@@ -3,7 +3,7 @@
  * its owner loses the server. So a channel from another device is used only if the owner no longer answers.
  */
 
-import { ChannelEnd } from './channel-end.js';
+import { ChannelEnd, metadataOf } from './channel-end.js';
 
 /** For the server to answer, and for a channel to open. */
 export const CONNECT_MS = 20_000;
@@ -14,7 +14,7 @@ const CHANNELS_MAX = 2;
 
 export class Remote {
   /** When it was last heard. */
-  heardMs = -Infinity;
+  #heardMs = -Infinity;
   /** When a channel last opened. */
   openedMs = -Infinity;
   /** Whether it has offered or accepted a channel that is not open yet. */
@@ -37,14 +37,15 @@ export class Remote {
   /**
    * @param {string} name
    * @param {object} owner
+   * @param {string} owner.secret
    * @param {string} owner.boot
    * @param {import('./links.js').Links} owner.links
    * @param {import('./pulse.js').Pulse} owner.pulse
-   * @param {(name: string) => import('./channel-end.js').Channel | undefined} owner.dial
+   * @param {(name: string, metadata: object) => import('./channel-end.js').Channel | undefined} owner.dial
    * @param {() => boolean} owner.hasServer
    * @param {(packet: string) => void} owner.onPacket
    * @param {() => void} owner.onRefused - a connected peer has this device's name
-   * @param {(name: string) => void} owner.onMismatch - a channel with it has another format
+   * @param {(what: string) => void} owner.onStranger - a channel with it has another format or id
    */
   constructor(name, owner) {
     this.#name = name;
@@ -64,7 +65,7 @@ export class Remote {
 
   /** Dials at the next pulse, unless a channel is delivering. */
   search() {
-    if (this.#ends.length > 0 && this.#owner.pulse.nowMs - this.heardMs < this.#redialAfterMs()) return;
+    if (this.#ends.length > 0 && this.#owner.pulse.nowMs - this.#heardMs < this.#redialAfterMs()) return;
     this.#dueMs = 0;
     this.#dialCount = 0;
   }
@@ -84,20 +85,21 @@ export class Remote {
     return Math.max(links.timeoutMs() / 2, links.freshMs());
   }
 
-  /** @param {import('./channel-end.js').Channel} channel @param {boolean} isDialler */
-  adopt(channel, isDialler) {
-    const { boot, pulse, onRefused } = this.#owner;
+  /** @param {import('./channel-end.js').Channel} channel @param {ReturnType<typeof metadataOf> | null} dialledWith */
+  adopt(channel, dialledWith) {
+    const { secret, boot, pulse, onRefused } = this.#owner;
     /** @type {ChannelEnd} */
     const end = new ChannelEnd(channel, {
+      secret,
       boot,
-      isDialler,
+      dialledWith,
       onReady: () => this.#handleReady(end),
       onPacket: (packet) => this.#ends.includes(end) && this.#handlePacket(packet),
       onNotice: (notice) => {
         if (notice === 'taken') onRefused();
         if (notice === 'rival' && this.#opening.size === 0) this.#dial();
       },
-      onMismatch: () => this.#owner.onMismatch(this.#name),
+      onRefusal: (reason) => this.#owner.onStranger(`${this.#name} ${reason}`),
       onClose: () => this.#handleClose(end),
     });
     this.#opening.set(end, pulse.nowMs + CONNECT_MS);
@@ -136,8 +138,8 @@ export class Remote {
 
   /** @param {string} packet */
   #handlePacket(packet) {
-    this.heardMs = this.#owner.pulse.nowMs;
-    this.#dueMs = this.heardMs + this.#redialAfterMs();
+    this.#heardMs = this.#owner.pulse.nowMs;
+    this.#dueMs = this.#heardMs + this.#redialAfterMs();
     this.#dialCount = 0;
     this.isCalling = false;
     this.#owner.onPacket(packet);
@@ -159,8 +161,13 @@ export class Remote {
     if (!hasServer()) return;
     this.#dialCount += 1;
     this.#dueMs = pulse.nowMs + Math.min(REDIAL_MS_MAX, 2 * this.#redialAfterMs() * 2 ** this.#dialCount);
-    const channel = dial(this.#name);
-    this.#dialled = channel && this.adopt(channel, true);
+    const metadata = metadataOf(this.#owner.boot);
+    const channel = dial(this.#name, metadata);
+    this.#dialled = channel && this.adopt(channel, metadata);
+  }
+
+  close() {
+    for (const end of [...this.#ends, ...this.#opening.keys()]) end.close();
   }
 
   onPulse() {

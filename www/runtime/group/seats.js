@@ -1,11 +1,13 @@
 /** The three ways into a group: as a tab, as a device, or with the program's own name and transport. */
 
 import { checkMethods, checkObject, checkText, checkTexts, invalid } from '../checks.js';
+import { indexedDbStore, memoryStore } from '../stores.js';
 import { pairChannels } from './channels.js';
 import { connectDevice } from './devices.js';
-import { hasSiteLocks, takePlace, takenPlaces } from './places.js';
-import { PLACES } from './program.js';
+import { PLACES, hasSiteLocks, takePlace, takenPlaces } from './places.js';
 import { PULSE_MS } from './pulse.js';
+import { checkSecret } from './secret.js';
+import { Site } from './site.js';
 import { ownStorage, siteStorage } from './storage.js';
 
 /** @import { GroupOptions } from '../types/runtime.js' */
@@ -16,33 +18,47 @@ import { ownStorage, siteStorage } from './storage.js';
  * @typedef {{kind: 'tab' | 'device' | 'own', take: (context: Context, preferred: string | undefined, onLost: () => void) => Promise<Seat>}} Seating
  */
 
+/** @typedef {Omit<GroupOptions, 'store'> & {store: import('./storage.js').StoreOf}} Options */
+
 /** For how many timeouts a starting peer waits for a first answer, and for a tab that it knows to be there. */
 const SEARCH_TIMEOUTS = 2;
 const TAB_TIMEOUTS = 4;
 
-/** Throws if the options do not fit together. @param {GroupOptions} options @returns {Seating} */
-export function seatingOf(options) {
-  const { name, members, transport, peerjs, store } = options;
+/** As the names of nodes. */
+const NAME = /^[\p{L}\p{N}][\p{L}\p{N}\p{M}_'-]{0,23}$/u;
+
+/** IndexedDB, where a page or its worker has it. @param {string} id @returns {GroupOptions['store']} */
+function defaultStore(id) {
+  if (!hasSiteLocks() || !globalThis.indexedDB) return undefined;
+  return (name) => indexedDbStore(`consensus-lab group ${id} ${name}`);
+}
+
+/** Throws if the options do not fit together. @param {string} id @param {GroupOptions} given @returns {Seating} */
+export function seatingOf(id, given) {
+  const { name, members, transport, peerjs, store = defaultStore(id) } = given;
+  // A store in memory would end with its peer, and so holds nothing that the peer does not.
+  const options = { ...given, store: store === memoryStore ? undefined : store };
   if (store !== undefined && typeof store !== 'function')
     throw invalid('store', 'a function from a peer’s name to its store', store);
   if (transport !== undefined && peerjs !== undefined) throw new TypeError('Pass either “transport” or “peerjs”.');
   if (transport !== undefined) return ownSeating(transport, options);
   if (name !== undefined || members !== undefined)
     throw new TypeError('The options “name” and “members” need a transport: a tab takes a free name by itself.');
-  return peerjs === undefined ? tabSeating(options) : deviceSeating(peerjs, options);
+  return peerjs === undefined ? tabSeating(options) : deviceSeating(id, peerjs, options);
 }
 
-/** @param {Seat['transport']} transport @param {GroupOptions} options @returns {Seating} */
+/** @param {Seat['transport']} transport @param {Options} options @returns {Seating} */
 function ownSeating(transport, { name, members: listed, store }) {
   checkMethods('transport', transport, ['open']);
   const members = checkTexts('members', listed ?? PLACES);
+  for (const [index, member] of members.entries())
+    if (!NAME.test(member) || members.indexOf(member) < index)
+      throw invalid('member', "a name of its own, of 1 to 24 letters, digits, “-”, “_” or “'”", member);
   if (name === undefined || !members.includes(name))
     throw invalid('name', listed ? 'one of the members' : 'a letter from a to p, or the option “members” too', name);
   return {
     kind: 'own',
     async take(context) {
-      // This reports an invalid name before the peer greets anyone.
-      context.program.start({ name, members }).node.free();
       /** @type {Seat['expectsMore']} */
       function expectsMore(links, waitedMs) {
         const hasAll = links.names().length === members.length - 1;
@@ -55,7 +71,7 @@ function ownSeating(transport, { name, members: listed, store }) {
   };
 }
 
-/** @param {GroupOptions} options @returns {Seating} */
+/** @param {Options} options @returns {Seating} */
 function tabSeating({ store }) {
   if (!hasSiteLocks())
     throw new Error('A group of tabs needs a page on HTTPS or localhost. Elsewhere, pass a name and a transport.');
@@ -63,11 +79,16 @@ function tabSeating({ store }) {
     kind: 'tab',
     async take(context, preferred) {
       const place = await takePlace(context, preferred);
+      const storage = store
+        ? siteStorage(context, store, place, false)
+        : { ...ownStorage(context, store, place.name, PLACES), close: async () => place.release() };
+      const report = (/** @type {string} */ message) => context.onProblem({ name: place.name, kind: 'store', message });
       return {
         name: place.name,
         members: PLACES,
         transport: pairChannels(context.id),
-        storage: siteStorage(context, store, place),
+        storage,
+        site: new Site(context.id, storage, report),
         async expectsMore(links, waitedMs) {
           const isSilent = (/** @type {string} */ name) => name !== place.name && !links.get(name);
           const timeouts = links.running().length > 0 ? 1 : TAB_TIMEOUTS;
@@ -78,12 +99,13 @@ function tabSeating({ store }) {
   };
 }
 
-/** @param {NonNullable<GroupOptions['peerjs']>} peerjs @param {GroupOptions} options @returns {Seating} */
-function deviceSeating(peerjs, { store }) {
+/** @param {string} id @param {NonNullable<GroupOptions['peerjs']>} peerjs @param {Options} options @returns {Seating} */
+function deviceSeating(id, peerjs, { store }) {
   checkObject('peerjs', peerjs, ['Peer', 'options']);
   if (typeof peerjs.Peer !== 'function') throw invalid('peerjs.Peer', 'the class Peer of PeerJS', peerjs.Peer);
   checkObject('peerjs.options', peerjs.options);
   checkText('host of the signalling server', peerjs.options.host);
+  checkSecret(id);
   // Two tabs would otherwise overwrite each other's store.
   if (store && !hasSiteLocks() && 'document' in globalThis)
     throw new Error('A store needs a page on HTTPS or localhost.');
@@ -94,7 +116,8 @@ function deviceSeating(peerjs, { store }) {
     async take(context, preferred, onLost) {
       // The store goes by a place within this site, whatever the device's name in the group is.
       const place = store && hasSiteLocks() ? await takePlace(context) : null;
-      const storage = place ? siteStorage(context, store, place) : ownStorage(context, store, 'a', PLACES);
+      const storage =
+        store && place ? siteStorage(context, store, place, true) : ownStorage(context, store, 'a', PLACES);
       try {
         const device = await connectDevice(peerjs, context, { preferred, lostMs, onLost });
         return {

@@ -1,9 +1,11 @@
 /**
  * A device's connection to the signalling server, under one id. A socket can be dead for minutes without closing, so the
- * server counts as reached only while it returns the probes that the device addresses to itself.
+ * server counts as reached only while it returns the probes that the device addresses to itself. A server may check what it
+ * relays, so a probe is an ICE candidate just as PeerJS writes one.
  */
 
 import { messageOf } from '../checks.js';
+import { randomWord } from './random.js';
 
 /** @import { GroupOptions } from '../types/runtime.js' */
 /** @import { Channel, Emitter } from './channel-end.js' */
@@ -12,7 +14,7 @@ import { messageOf } from '../checks.js';
  * The parts of PeerJS that are used.
  * @typedef {Emitter & {disconnected: boolean, destroyed: boolean, socket?: Emitter & {send: (message: object) => void},
  *   connect: (id: string, options: object) => Channel | undefined, disconnect: () => void, reconnect: () => void,
- *   destroy: () => void}} Client
+ *   destroy: () => void, _getMessages?: (connectionId: string) => unknown}} Client
  */
 /**
  * @typedef {object} Listener
@@ -28,13 +30,21 @@ const RECONNECT_MS = 2000;
 const SILENT_MS = { lost: 2000, dead: 10_000 };
 /** The interval of probes while nothing depends on them. */
 const IDLE_PROBE_MS = 15_000;
+/** It is never used. The address is one that RFC 5737 reserves for examples. */
+const CANDIDATE = {
+  candidate: 'candidate:1 1 udp 2113937151 192.0.2.1 9 typ host generation 0 ufrag lab0 network-cost 999',
+  sdpMid: '0',
+  sdpMLineIndex: 0,
+  usernameFragment: 'lab0',
+};
+const PROBES_MAX = 100;
 /** Closing a connection discards what it has not sent yet. */
-const DRAIN_MS = 1000;
+export const DRAIN_MS = 1000;
 
 export class Signalling {
   isUp = false;
-  /** When the latest probe that has returned was sent. */
-  confirmedMs = -Infinity;
+  /** Since when it has been up without a break, by `performance.now()`. */
+  upSinceMs = Infinity;
   /** Why the first attempt has failed. @type {(Error & {type?: string}) | undefined} */
   error;
   /** @type {Listener | undefined} */
@@ -46,7 +56,9 @@ export class Signalling {
   #peerjs;
   #pulse;
   /** The server gives an id to anyone with the same token, so each device needs its own. */
-  #token = Math.random().toString(36).slice(2);
+  #token = randomWord();
+  /** What to do when each probe returns, by its connection id. @type {Map<string, () => void>} */
+  #probes = new Map();
   #probedMs;
   #connectedMs;
   /** Since when an answer is due. */
@@ -79,9 +91,13 @@ export class Signalling {
     client.on('error', (error) => client === this.#client && this.#handleError(error, token));
     client.socket?.on('message', ({ type, src, payload }) => {
       if (type === 'OFFER' || type === 'ANSWER') this.#listener?.onSignal(src);
-      if (src !== this.#id || !Number.isFinite(payload?.probedMs)) return;
-      this.confirmedMs = payload.probedMs;
+      const onReturn = src === this.#id && this.#probes.get(payload?.connectionId);
+      if (!onReturn) return;
+      this.#probes.delete(payload.connectionId);
+      // PeerJS keeps the messages of an unknown connection until it is asked for them.
+      client._getMessages?.(payload.connectionId);
       this.#handleAnswer();
+      onReturn();
     });
     return client;
   }
@@ -115,6 +131,7 @@ export class Signalling {
   #setUp(isUp) {
     if (isUp === this.isUp) return;
     this.isUp = isUp;
+    this.upSinceMs = isUp ? performance.now() : Infinity;
     this.#listener?.onChange(isUp);
   }
 
@@ -129,20 +146,21 @@ export class Signalling {
     return this.#client.connect(id, { serialization: 'raw', reliable: true, metadata });
   }
 
-  /** Sends a probe, unless the last is younger than this. @param {number} intervalMs */
-  probe(intervalMs) {
+  /** @param {() => void} [onReturn] */
+  probe(onReturn = () => {}) {
     const { nowMs } = this.#pulse;
-    if (nowMs - this.#probedMs < intervalMs || this.#client.disconnected) return;
+    const { socket, disconnected } = this.#client;
+    if (disconnected) return;
     this.#probedMs = nowMs;
-    const { socket } = this.#client;
-    if (!socket) {
-      // A class that stands in for PeerJS may have none. Its connection then counts until it reports the loss.
-      if (this.isUp) this.confirmedMs = nowMs;
-      return;
-    }
+    // A class that stands in for PeerJS may have no socket. Its connection then counts until it reports the loss.
+    if (!socket) return this.isUp ? onReturn() : undefined;
     this.#askedMs = Math.min(this.#askedMs, nowMs);
-    // Every server relays a candidate, and PeerJS ignores one that belongs to no connection.
-    socket.send({ type: 'CANDIDATE', dst: this.#id, payload: { probedMs: nowMs } });
+    const connectionId = `dc_${randomWord().slice(-11)}`;
+    if (this.#probes.size >= PROBES_MAX) this.#probes.clear();
+    this.#probes.set(connectionId, onReturn);
+    // A hidden tab delays PeerJS's own heartbeat until the server's limit.
+    socket.send({ type: 'HEARTBEAT' });
+    socket.send({ type: 'CANDIDATE', payload: { candidate: CANDIDATE, type: 'data', connectionId }, dst: this.#id });
   }
 
   onPulse() {
@@ -150,7 +168,8 @@ export class Signalling {
     if (nowMs - this.#askedMs > SILENT_MS.lost) this.#setUp(false);
     if (nowMs - this.#askedMs > SILENT_MS.dead) this.#client.disconnect();
     // A server that has not noticed the loss does not confirm the return, except by answering a probe.
-    if (!this.#client.disconnected) return this.probe(this.isUp ? IDLE_PROBE_MS : 0);
+    if (!this.#client.disconnected)
+      return !this.isUp || nowMs - this.#probedMs >= IDLE_PROBE_MS ? this.probe() : undefined;
     if (nowMs - this.#connectedMs < RECONNECT_MS) return;
     this.#connectedMs = nowMs;
     this.#askedMs = nowMs;

@@ -1,42 +1,73 @@
 /**
- * The stores of a peer. A tab writes to that of its place, and starts with the values of all places, taken or not.
- * No store is ever emptied, and each write includes all that it replaces. So values never move away from a tab that is
- * looking for them, and a start can be interrupted anywhere.
+ * The stores of a peer. A tab or a device writes to that of its place within its site, and reads those of all other
+ * places, taken or not. No store is ever emptied, so a start can be interrupted anywhere.
  */
 
-import { checkMethods } from '../checks.js';
+import { checkMethods, messageOf } from '../checks.js';
 import { openDisk } from '../disk.js';
 import { peekerOf } from '../stores.js';
 import { watchedStore } from '../watched-store.js';
-import { inTurn, tryPlace } from './places.js';
-import { PLACES } from './program.js';
+import { uncovered } from './copy.js';
+import { PLACES, inTurn, tryPlace } from './places.js';
+import { readRecords, recordsOf } from './records.js';
 
 /** @import { Store } from '../types/runtime.js' */
+/** @import { Past } from './agreement.js' */
+/** @import { Disk } from './journal.js' */
 /** @import { Context } from './peer.js' */
+/** @import { Stored } from './records.js' */
 /** @typedef {((name: string) => Store) | undefined} StoreOf */
+/** @typedef {Stored & {disk: Disk | null}} Opened */
 
 /**
  * @typedef {object} Storage
- * @property {() => Promise<{disk: import('./journal.js').Disk | null, snapshots: string[]}>} open
- * @property {(answerCount: number) => Promise<string[]>} readAgain - reads the other stores again. If
- *   fewer peers have sent their values than other tabs were open, it insists on all of them.
+ * @property {(id: string, inherited: Stored | null) => Promise<{disk: Disk | null, past: Past}>} open - makes it the
+ *   store of this id. `inherited` is from the page's previous peer, and counts if the store is empty
+ * @property {(skipped: string[]) => Promise<Stored[]>} readOthers - the site's stores, except for those of these places
  * @property {() => Promise<void>} close
  */
 
 /** The only entry of a store that an earlier version has emptied. */
 const VACANT = '{}';
+/** A roll can name only the latest few starts of a store. */
+const IDS_MAX = 32;
 
-/** @param {Context} context @param {Store} given @param {string} name @param {readonly string[]} members */
-async function load({ program, onProblem }, given, name, members) {
+/** @returns {Opened} */
+const nothing = () => ({ ...readRecords([]), disk: null });
+
+/** @param {Context} context @param {Store} given @param {string} name @param {readonly string[]} members @returns {Promise<Opened>} */
+async function load({ protocol, onProblem }, given, name, members) {
   checkMethods('store', given, ['read', 'append', 'replace']);
   const store = watchedStore(given, name, onProblem);
   const read = async () => {
     const entries = await store.read();
     return entries?.[0] === VACANT ? entries.slice(1) : entries;
   };
-  const owner = { protocol: program.name, name, members, added: [] };
-  const { disk, records } = await openDisk({ ...store, read }, owner, 0, () => false);
-  return { disk, snapshots: records.length > 0 ? [program.snapshotOf(records)] : [] };
+  const { disk, records } = await openDisk({ ...store, read }, { protocol, name, members, added: [] }, 0, () => false);
+  try {
+    return { ...readRecords(records), disk };
+  } catch (error) {
+    throw new Error(`The store of ${name} cannot be used. ${messageOf(error)}`, { cause: error });
+  }
+}
+
+/**
+ * @param {string} id
+ * @param {Opened} own
+ * @param {Stored | null} inherited
+ * @param {Stored[]} others - the site's
+ * @param {string[]} adopted - the ids that it takes over from those
+ */
+async function begin(id, own, inherited, others, adopted) {
+  const first = inherited && own.ids.length === 0 ? inherited : own;
+  const all = [first, own, ...others];
+  const copies = uncovered(all.map(({ copy }) => copy));
+  // Its own copy is about to be overwritten, so it stays the peer's unless another has all of it.
+  const copy = copies.find((one) => one === first.copy) ?? copies.find(({ view }) => view) ?? copies[0] ?? first.copy;
+  const term = Math.max(...all.map((stored) => stored.term));
+  const formers = [...new Set([...adopted, ...first.ids])].slice(0, IDS_MAX);
+  await own.disk?.write([], () => recordsOf({ ids: [id, ...formers], term, copy }));
+  return { disk: own.disk, past: { term, formers, copy, strays: copies.filter((one) => one !== copy) } };
 }
 
 /** One store, or none. @param {Context} context @param {StoreOf} storeOf @param {string} name @param {readonly string[]} members @returns {Storage} */
@@ -44,70 +75,83 @@ export function ownStorage(context, storeOf, name, members) {
   /** @type {Store | undefined} */
   let store;
   return {
-    async open() {
-      if (!storeOf) return { disk: null, snapshots: [] };
-      store = storeOf(name);
-      return load(context, store, name, members);
+    async open(id, inherited) {
+      store = storeOf?.(name);
+      return begin(id, store ? await load(context, store, name, members) : nothing(), inherited, [], []);
     },
-    readAgain: async () => [],
+    readOthers: async () => [],
     close: async () => store?.close?.(),
   };
 }
 
-/** @param {Context} context @param {StoreOf} storeOf @param {import('./places.js').Place} place @returns {Storage} */
-export function siteStorage(context, storeOf, place) {
-  const own = ownStorage(context, storeOf, place.name, PLACES);
-  const close = () => own.close().finally(place.release);
-  if (!storeOf) return { ...own, close };
-  const others = PLACES.filter((name) => name !== place.name);
-  /** @type {Set<string>} */
-  const taken = new Set();
+/**
+ * @param {Context} context
+ * @param {NonNullable<StoreOf>} storeOf
+ * @param {import('./places.js').Place} place
+ * @param {boolean} adoptsVotes - whether it speaks for the ended peers of the site's other stores, as a device has to
+ * @returns {Storage}
+ */
+export function siteStorage(context, storeOf, place, adoptsVotes) {
+  /** @type {Store | undefined} */
+  let own;
 
-  /** @param {string[]} known @param {boolean} insists - on reading a program's own store that another tab is using */
-  const readOthers = async (known, insists) => {
+  /**
+   * @template T
+   * @param {string[]} skipped
+   * @param {boolean} isStarting - it then holds the free places, and leaves out a program's own store that is in use
+   * @param {(found: Opened[]) => Promise<T>} use - only the stores of the held places have a disk
+   */
+  async function withOthers(skipped, isStarting, use) {
     /** @type {(() => unknown)[]} */
     const cleanups = [];
-    /** @param {string} name */
+    /** @param {string} name @returns {Promise<Opened>} */
     const readOne = async (name) => {
       const store = storeOf(name);
-      const free = await tryPlace(context.id, name);
-      const read = free ? null : peekerOf(store);
-      if (!free) taken.add(name);
-      if (!free && !read && !insists) return { disk: null, snapshots: [] };
-      if (!read)
+      const peek = peekerOf(store);
+      const mayWrite = isStarting && (adoptsVotes || !peek);
+      const free = mayWrite ? await tryPlace(context.id, name) : null;
+      if (mayWrite && !free && !peek) return nothing();
+      const takesStore = free !== null || !peek;
+      if (takesStore)
         cleanups.push(() =>
           Promise.resolve()
             .then(() => store.close?.())
             .finally(free?.release),
         );
       // Opening a database would create it.
-      if (free && (await peekerOf(store)?.())?.length === 0) return { disk: null, snapshots: [] };
-      const { disk, snapshots } = await load(context, read ? { ...store, read } : store, name, PLACES);
-      return { disk: free && disk, snapshots };
+      if (free && (await peek?.())?.length === 0) return nothing();
+      const opened = await load(context, takesStore ? store : { ...store, read: peek }, name, PLACES);
+      return { ...opened, disk: free && opened.disk };
     };
-    const reads = others.map(readOne);
+    const reads = PLACES.filter((name) => name !== place.name && !skipped.includes(name)).map(readOne);
     try {
-      const found = await Promise.all(reads);
-      const merged = context.program.merge([...known, ...found.flatMap(({ snapshots }) => snapshots)]);
-      // A group forgets old writers, so a store that stayed behind for good could bring back their values.
-      for (const { disk, snapshots } of found)
-        if (snapshots.some((one) => one !== merged)) await disk?.write([], () => [merged]);
-      return [merged];
+      return await use(await Promise.all(reads));
     } finally {
       await Promise.allSettled(reads);
       await Promise.allSettled(cleanups.map((cleanup) => cleanup()));
     }
-  };
+  }
+
+  /** @param {string} id @param {Opened} opened @param {Stored | null} inherited @param {Opened[]} others */
+  async function start(id, opened, inherited, others) {
+    const ended = others.filter(({ disk, ids }) => adoptsVotes && disk && ids.length > 0);
+    const adopted = ended.flatMap(({ ids }) => ids);
+    const begun = await begin(id, opened, inherited, others, adopted);
+    // Two peers must not speak for the same one.
+    for (const { disk, term, copy } of ended) await disk?.write([], () => recordsOf({ ids: [], term, copy }));
+    return begun;
+  }
 
   return {
-    async open() {
-      const { disk, snapshots } = await own.open();
-      return { disk, snapshots: await inTurn(context.id, () => readOthers(snapshots, false)) };
+    async open(id, inherited) {
+      own = storeOf(place.name);
+      const opened = await load(context, own, place.name, PLACES);
+      return inTurn(context.id, () => withOthers([], true, (others) => start(id, opened, inherited, others)));
     },
-    async readAgain(answerCount) {
-      if (taken.size === 0 && answerCount === 0) return [];
-      return inTurn(context.id, () => readOthers([], answerCount < taken.size));
-    },
-    close,
+    readOthers: (skipped) => withOthers(skipped, false, async (others) => others),
+    close: () =>
+      Promise.resolve()
+        .then(() => own?.close?.())
+        .finally(place.release),
   };
 }

@@ -15,8 +15,8 @@ export class Visits {
   #peer;
   /** Pending while the page has no peer that has joined. @type {Promise<void> | null} */
   #joining = null;
-  /** @type {string[]} */
-  #inherited = [];
+  /** @type {import('./records.js').Stored | null} */
+  #inherited = null;
   #presence = '';
   #isAway = false;
   #hasJoined = false;
@@ -44,6 +44,7 @@ export class Visits {
     let onHidden = () => {};
     const goAway = () => {
       this.#isAway = true;
+      this.#peer?.farewell(true);
       this.#replace();
     };
     const comeBack = () => {
@@ -54,7 +55,7 @@ export class Visits {
     /** @param {PageTransitionEvent} event */
     const onPageHide = ({ persisted }) => {
       if (persisted && kind === 'own') return;
-      onHidden = persisted ? goAway : () => this.#peer?.farewell();
+      onHidden = persisted ? goAway : () => this.#peer?.farewell(true);
       // Pages save in `visibilitychange`, which may still follow. A listener that is added now comes after theirs.
       if (document.hidden) onHidden();
       else addEventListener('visibilitychange', () => onHidden(), { once: true, signal });
@@ -87,7 +88,8 @@ export class Visits {
       if (signal.aborted) break;
       this.#isInterrupted = false;
       try {
-        if ((await this.#visit()) && !this.#isInterrupted) break;
+        await this.#visit();
+        if (!this.#isInterrupted) break;
       } catch (error) {
         if (this.#isInterrupted || signal.aborted) continue;
         if (pulse.nowMs >= endMs) throw error;
@@ -100,24 +102,34 @@ export class Visits {
 
   async #visit() {
     const last = this.#peer;
-    if (last?.snapshot) this.#inherited = [last.snapshot];
+    this.#inherited = last?.stored() ?? this.#inherited;
     if (last) this.#context.onMembers({ name: last.name, host: null, peers: [], presence: [], status: 'offline' });
     const seat = await this.#seating.take(this.#context, last?.name, () => this.#replace());
     this.#peer = new Peer(seat, this.#context);
     this.#peer.presence.publish(this.#presence);
-    return this.#peer.join(this.#inherited, this.#hasJoined);
+    if (this.#events.signal.aborted) await this.#peer.stop();
+    await this.#peer.join(this.#inherited, this.#hasJoined);
   }
 
-  /** Whether this is a device whose updates have to wait. */
-  isCutOff() {
-    if (this.#seating.kind !== 'device' || this.#events.signal.aborted) return false;
-    return this.#joining !== null || (this.#peer?.isCutOff() ?? false);
+  hasStopped() {
+    return this.#events.signal.aborted;
   }
 
-  /** Calls `work` at once if the page has a peer, and otherwise when it has one again. @template T @param {(peer: Peer) => Promise<T>} work */
-  withPeer(work) {
-    const run = () => work(/** @type {Peer} */ (this.#peer));
-    return this.#joining ? this.#joining.then(run) : run();
+  /**
+   * Calls `request` at once if the page has a peer, and otherwise when it has one again. A change that a replaced peer
+   * has never sent goes to the next one.
+   * @template T
+   * @param {(peer: Peer) => Promise<T>} request
+   */
+  async withPeer(request) {
+    if (this.#joining) await this.#joining;
+    for (;;) {
+      const peer = /** @type {Peer} */ (this.#peer);
+      const outcome = await request(peer);
+      if (outcome !== 'failed') return outcome;
+      await this.#joining;
+      if (this.#peer === peer) return outcome;
+    }
   }
 
   /** @param {string} json - empty for none */

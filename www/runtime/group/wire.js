@@ -1,27 +1,28 @@
 /**
- * A group's packets. They extend those of ../packet.js. All that one turn sends to a peer travels in one bundle,
+ * A group's packets. They have the header of ../packet.js. All that one turn sends to a peer travels in one bundle,
  * directly or through other peers.
  */
 
 import { mismatch } from '../admission.js';
 import { messageOf } from '../checks.js';
-import { FIELDS, checkPacket, packetWriter, parsePacket } from '../packet.js';
+import { checkPacket, parsePacket } from '../packet.js';
+import { isFarewell, isMessage } from './messages.js';
 
 /** @import { Endpoint, Problem } from '../types/runtime.js' */
-/** @import { Header, Traffic } from '../packet.js' */
+/** @import { Header } from '../packet.js' */
 
 /**
  * `sentMs` is the time of the hello, which its welcome repeats. `routes` are the sender's paths to other peers. `isBusy`
  * says that it is working through the receiver's data, and `presenceSeen` which presence of the receiver it has.
- * With `heartbeatMs`, the sender needs its host's ping only that often.
+ * `pair` is the roll for which a welcome counts as contact; see tie.js.
  * @typedef {{type: 'hello' | 'welcome', about?: string, isRunning?: boolean, sentMs: number, routes?: string[][],
- *   isRelayed?: boolean, isBusy?: boolean, presenceSeen?: string, heartbeatMs?: number}} Greeting
+ *   isRelayed?: boolean, isBusy?: boolean, presenceSeen?: string, pair?: string | undefined}} Greeting
  */
 /**
- * With `hashes`, the message is empty, and copies.js fetches it. After `lingers`, the sender's last changes may follow.
- * @typedef {(Traffic | {type: 'copy', message: string}) & {hashes?: string[], lingers?: boolean}} Ordered
+ * `text` has copies of the values. With `hashes`, it is empty, and copies.js fetches it.
+ * @typedef {({type: 'agree', message: import('./messages.js').Message} | {type: 'copy'}) & {text?: string, hashes?: string[]}} Ordered
  * @typedef {Greeting | Ordered | {type: 'refuse', about: string, reason: string} | {type: 'askCopy'}
- *   | {type: 'want', hashes: string[]} | {type: 'piece', text: string}
+ *   | {type: 'gone', farewell?: import('./choice.js').Farewell} | {type: 'want', hashes: string[]} | {type: 'piece', text: string}
  *   | {type: 'presence', serial: number, json: string}} Body
  * @typedef {Header & Body} Packet
  * @typedef {(kind: Problem['kind'], message: string) => void} Report
@@ -32,11 +33,15 @@ const BUNDLE_CHARS = 16_000;
 /** With more strangers than this, one can be reported again. */
 const STRANGERS_MAX = 256;
 const GROUP_FIELDS = new Map([
-  ...FIELDS,
+  ['hello', []],
+  ['welcome', ['about']],
+  ['refuse', ['about', 'reason']],
+  ['gone', []],
+  ['agree', []],
   ['bundle', []],
   ['relay', ['packet']],
   ['askCopy', []],
-  ['copy', ['message']],
+  ['copy', ['text']],
   ['want', []],
   ['piece', ['text']],
   ['presence', ['json']],
@@ -51,40 +56,43 @@ export class Wire {
   #header;
   #members;
   #owner;
-  /** @type {(body: any) => string} */
+  /** Puts the header into the JSON of a body. @type {(json: string) => string} */
   #write;
   /** @type {Set<string>} */
   #strangers = new Set();
-  /** In the order of sending. @type {{path: string[], bodies: object[], chars: number}[]} */
+  /** In the order of sending. @type {{path: string[], bodies: string[], chars: number}[]} */
   #bundles = [];
 
   /**
    * @param {Header} header
-   * @param {{pathTo: (name: string) => string[], onPacket: (packet: Packet) => void, report: Report}} owner
+   * @param {{pathTo: (name: string) => string[], onPacket: (packet: Packet, chars: number) => void, report: Report}} owner
    */
   constructor(header, owner) {
     this.#header = header;
     this.#members = header.members.split(' ');
     this.#owner = owner;
-    this.#write = packetWriter(this.#header);
+    const start = `${JSON.stringify(header).slice(0, -1)},`;
+    this.#write = (json) => start + json.slice(1);
   }
 
   /** @param {string} to @param {Body} body @param {string[]} [path] - the peers on the way, and then `to` */
   send(to, body, path = this.#owner.pathTo(to)) {
     if (this.#bundles.length === 0) queueMicrotask(() => this.flush());
-    const chars = body.type === 'message' && !body.hashes ? body.message.length : BUNDLE_CHARS;
+    const json = JSON.stringify(body);
+    // Greetings have paths of their own, and travel alone, so that they differ little from the last.
+    const chars = body.type === 'agree' ? json.length : BUNDLE_CHARS;
     const last = this.#bundles.findLast((bundle) => bundle.path.at(-1) === to);
     if (last && last.chars + chars < BUNDLE_CHARS) {
-      last.bodies.push(body);
+      last.bodies.push(json);
       last.chars += chars;
     } else {
-      this.#bundles.push({ path, bodies: [body], chars });
+      this.#bundles.push({ path, bodies: [json], chars });
     }
   }
 
   flush() {
     for (const { path, bodies } of this.#bundles.splice(0))
-      this.#transmit(path, this.#write(bodies.length === 1 ? bodies[0] : { type: 'bundle', bodies }));
+      this.#transmit(path, this.#write(bodies.length === 1 ? `${bodies}` : `{"type":"bundle","bodies":[${bodies}]}`));
   }
 
   /** @param {string[]} path @param {string} packet */
@@ -95,7 +103,7 @@ export class Wire {
       this.#owner.report('transport', `${this.#header.from} could not send a packet to ${next}: ${messageOf(error)}`);
     };
     try {
-      const text = path.length === 0 ? packet : this.#write({ type: 'relay', path, packet });
+      const text = path.length === 0 ? packet : this.#write(JSON.stringify({ type: 'relay', path, packet }));
       const sending = /** @type {unknown} */ (this.endpoint?.send(next, text));
       if (sending instanceof Promise) sending.catch(fail);
     } catch (error) {
@@ -116,17 +124,17 @@ export class Wire {
     for (const packet of packets) {
       const { type, from } = packet;
       const reason = mismatch(this.#header, packet) || (this.#members.includes(from) ? '' : `${from} is not a member.`);
-      if (type === 'refuse') this.#owner.onPacket(reason ? { ...packet, from: '' } : packet);
+      if (type === 'refuse') this.#owner.onPacket(reason ? { ...packet, from: '' } : packet, 0);
       else if (reason) this.refuse(packet, reason);
       else if (type === 'relay') this.#transmit(packet.path, packet.packet);
-      else if (type !== 'bundle') this.#owner.onPacket(packet);
+      else if (type !== 'bundle') this.#owner.onPacket(packet, String(text).length / packets.length);
     }
   }
 
   /** Throws if it is malformed. @param {any} packet */
   #check(packet) {
     checkPacket(packet, this.#header.from, GROUP_FIELDS);
-    const { type, routes = [], hashes = type === 'want' ? null : [], sentMs = 0, heartbeatMs = 0 } = packet;
+    const { type, routes = [], hashes = type === 'want' ? null : [], sentMs = 0, text = '' } = packet;
     /** @param {any} path */
     const isPath = (path) =>
       isListOf(path, (name) => typeof name === 'string') && path.length > 0 && new Set(path).size === path.length;
@@ -134,7 +142,9 @@ export class Wire {
       isListOf(routes, isPath) &&
       isListOf(hashes, (hash) => typeof hash === 'string') &&
       Number.isFinite(sentMs) &&
-      Number.isFinite(heartbeatMs) &&
+      typeof text === 'string' &&
+      (type !== 'agree' || isMessage(packet.message)) &&
+      (packet.farewell === undefined || isFarewell(packet.farewell)) &&
       (type !== 'bundle' || Array.isArray(packet.bodies)) &&
       (type !== 'relay' || (isPath(packet.path) && this.#members.includes(packet.path[0]))) &&
       (type !== 'presence' || Number.isSafeInteger(packet.serial));
