@@ -24,7 +24,9 @@ export function fileStore(path) {
       const text = await readFile(path, { encoding: 'utf8', flag: 'a+' });
       // A last line without its end was cut short by a crash, so it was never acknowledged. It does not stay in the
       // way, because a node's first write is always a `replace`.
-      return text.split('\n').slice(0, -1);
+      const lines = text.split('\n');
+      // The first is written whole, so the file has been cut by something else. The node reports that.
+      return lines.length > 1 || text === '' ? lines.slice(0, -1) : lines;
     },
     append: (entry) => writeAndSync(path, 'a', `${entry}\n`),
     async replace(entry) {

@@ -4,17 +4,16 @@
  * greeting the members that it has not met, so those that start during an outage find each other after it.
  */
 
-import { PeerChecks } from './peer-checks.js';
-
 /** @import { Greeting, Header, Packet, Traffic } from './packet.js' */
 
 /**
  * @typedef {object} Owner
  * @property {string} settings - its rules and parameters, as the lines of a script
- * @property {boolean} needsStore
+ * @property {import('./peer-stores.js').PeerStores} stores
+ * @property {(name: string) => string} describeLoss - of a store
  * @property {(to: string, body: Greeting) => void} post
  * @property {(peer: string) => boolean} meet - a running peer has answered; returns whether the protocol knows it yet
- * @property {(kind: 'refused' | 'settings' | 'store', message: string) => void} report
+ * @property {(kind: 'refused', message: string) => void} report
  * @property {(error: Error) => void} halt
  */
 
@@ -42,13 +41,18 @@ export function mismatch(own, other) {
   return '';
 }
 
+/** The rules and parameters that only the first has. @param {string} settings @param {string} other */
+function only(settings, other) {
+  const shared = new Set(other.split(/\s/));
+  return settings.split(/\s/).filter((setting) => !shared.has(setting));
+}
+
 export class Admission {
-  /** Whether a peer knows that this node has saved state in an earlier start. */
-  isStoreExpected = false;
+  /** The ids that its peers know of this node's store. @type {Set<string>} */
+  expectedStores = new Set();
   #own;
   #owner;
   #members;
-  #checks;
   /** Whether each peer was running when it was first heard. @type {Map<string, boolean>} */
   #heard = new Map();
   /** The peers that the running node still greets. @type {Set<string>} */
@@ -65,8 +69,6 @@ export class Admission {
     this.#own = own;
     this.#owner = owner;
     this.#members = own.members.split(' ');
-    const { settings, needsStore, report } = owner;
-    this.#checks = new PeerChecks({ name: own.from, settings, needsStore }, report);
   }
 
   /** Admits these names too. Packets keep naming the cluster by its first members. @param {readonly string[]} added */
@@ -78,15 +80,16 @@ export class Admission {
   admits(packet) {
     const own = this.#own;
     const { from, boot } = packet;
-    const reason = mismatch(own, packet) || (this.#members.includes(from) ? '' : `${from} is not a member.`);
+    const stranger = this.#members.includes(from) ? '' : `${from} is not a member.`;
+    const reason = mismatch(own, packet) || stranger || this.#otherSettings(packet);
     if (packet.type === 'refuse') {
       if (packet.about !== own.boot) return false;
       this.#refusal = `${own.from} was refused: ${packet.reason}`;
-      if (from === own.from && !reason) this.#owner.halt(new Error(this.#refusal));
+      if ((from === own.from || packet.isFinal) && !reason) this.#owner.halt(new Error(this.#refusal));
     } else if (reason) {
       this.#refuse(packet, reason);
     } else if (from !== own.from) {
-      this.#checks.check(packet);
+      if (!this.hasStore(packet)) return false;
       if (packet.type !== 'hello' && packet.type !== 'welcome') return true;
       this.#handleGreeting(packet);
     } else if (packet.type === 'hello' && boot !== own.boot) {
@@ -99,6 +102,30 @@ export class Admission {
     return false;
   }
 
+  /** @param {Packet} packet @returns {string} how its sender's settings differ, or '' */
+  #otherSettings(packet) {
+    const { from, settingsSum } = packet;
+    const own = this.#own;
+    if (settingsSum === undefined || own.settingsSum === undefined || settingsSum === own.settingsSum) return '';
+    const { settings } = this.#owner;
+    const theirs = 'settings' in packet && typeof packet.settings === 'string' ? packet.settings : settings;
+    const differences = [
+      ...only(theirs, settings).map((setting) => ` Only ${from} has ${setting}.`),
+      ...only(settings, theirs).map((setting) => ` Only ${own.from} has ${setting}.`),
+    ];
+    return `${from} and ${own.from} need the same rules and parameters.${differences.join('')}`;
+  }
+
+  /** Stops a packet's sender if it has lost its store. @param {Packet} packet @returns {boolean} whether it still has it */
+  hasStore(packet) {
+    const { stores, describeLoss, post } = this.#owner;
+    if (packet.from === this.#own.from || stores.check(packet)) return true;
+    const reason = describeLoss(packet.from);
+    if (packet.type !== 'gone') post(packet.from, { type: 'refuse', about: packet.boot, reason, isFinal: true });
+    this.#reportOnce(packet.boot, reason);
+    return false;
+  }
+
   /**
    * Throws if the node is refused and nobody welcomes it.
    * @param {number} joinMs
@@ -107,7 +134,7 @@ export class Admission {
   async join(joinMs) {
     const members = this.#members;
     for (let round = 0; round < GREETINGS && joinMs > 0; round += 1) {
-      this.#greet(members);
+      this.greet(members);
       await new Promise((resolve) => setTimeout(resolve, joinMs / GREETINGS));
     }
     if (this.#refusal && this.#heard.size === 0) throw new Error(this.#refusal);
@@ -121,7 +148,7 @@ export class Admission {
     this.#unmet = new Set(peers);
     this.#timer = setInterval(() => {
       if (this.#unmet.size === 0) this.close();
-      this.#greet(this.#unmet);
+      this.greet(this.#unmet);
     }, GREETING_MS);
     // Greetings alone do not keep a Node.js process alive.
     Object(this.#timer).unref?.();
@@ -132,7 +159,7 @@ export class Admission {
   }
 
   /** @param {Iterable<string>} names */
-  #greet(names) {
+  greet(names) {
     const { post, settings } = this.#owner;
     for (const name of names) post(name, { type: 'hello', isRunning: this.#isRunning, settings });
   }
@@ -143,10 +170,10 @@ export class Admission {
     const { post, meet, settings } = this.#owner;
     if (!this.#heard.has(from)) this.#heard.set(from, isRunning);
     if (packet.type === 'hello') {
-      const expectsStore = this.#checks.expectsStore(packet);
-      post(from, { type: 'welcome', about: boot, isRunning: this.#isRunning, settings, expectsStore });
+      const expectedStore = this.#owner.stores.expected(from);
+      post(from, { type: 'welcome', about: boot, isRunning: this.#isRunning, settings, expectedStore });
     } else if (packet.about === this.#own.boot) {
-      if (packet.expectsStore) this.isStoreExpected = true;
+      if (packet.expectedStore) this.expectedStores.add(packet.expectedStore);
       if (isRunning && this.#unmet.has(from) && meet(from)) this.#unmet.delete(from);
     }
   }
@@ -154,6 +181,11 @@ export class Admission {
   /** @param {Packet} packet @param {string} reason */
   #refuse({ type, from, boot }, reason) {
     if (type === 'hello') this.#owner.post(from, { type: 'refuse', about: boot, reason });
+    this.#reportOnce(boot, reason);
+  }
+
+  /** @param {string} boot @param {string} reason */
+  #reportOnce(boot, reason) {
     if (this.#strangers.has(boot)) return;
     if (this.#strangers.size >= STRANGERS_MAX) this.#strangers.clear();
     this.#strangers.add(boot);

@@ -5,7 +5,8 @@ export const DELAY_MS_MAX = 2 ** 31 - 1;
 
 /** @param {unknown} thrown - wasm throws strings, and a plug-in's loader plain objects */
 export function messageOf(thrown) {
-  return String(Object(thrown).message ?? thrown);
+  // A browser's error about a full quota has only a name.
+  return String(Object(thrown).message || Object(thrown).name || thrown);
 }
 
 /** @param {string} what @param {string} expected @param {unknown} value */

@@ -28,13 +28,13 @@ function checkLeft(left, names) {
   if (names.every((name) => left.includes(name))) throw new Error('All nodes have left, so none can start.');
 }
 
-/** @type {typeof import('./types/runtime.js').runNode} */
+/** @param {import('./types/runtime.js').NodeOptions} options @returns {Promise<import('./types/runtime.js').RunningNode>} */
 export async function runNode(options) {
   checkObject('options', options, [...RUN_OPTIONS, 'name', 'transport', 'store', 'joinMs', 'contact']);
   return openNode(await protocolOf(options), options);
 }
 
-/** @type {typeof import('./types/runtime.js').startCluster} */
+/** @param {import('./types/runtime.js').ClusterOptions} options @returns {Promise<import('./types/runtime.js').Cluster>} */
 export async function startCluster(options) {
   checkObject('options', options, [...RUN_OPTIONS, 'added', 'left', 'bus', 'store', 'record']);
   const { program, version, start } = await protocolOf(options);

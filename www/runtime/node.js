@@ -4,6 +4,7 @@
  * node.
  */
 
+import { crc32 } from '../engine/crc32.js';
 import { Admission } from './admission.js';
 import { DELAY_MS_MAX, checkMethods, checkNumber, messageOf, requestOptionsOf } from './checks.js';
 import { Clock } from './clock.js';
@@ -14,7 +15,7 @@ import { Inbox } from './inbox.js';
 import { listenersOf } from './listeners.js';
 import { Outbox } from './outbox.js';
 import { PACKET_FORMAT, hasMalformedBody, packetWriter, readPacket } from './packet.js';
-import { lostStoreMessage } from './peer-checks.js';
+import { PeerStores, lostStoreMessage } from './peer-stores.js';
 import { plainRequest } from './request-text.js';
 import { Requests, refuse } from './requests.js';
 import { Retries } from './retries.js';
@@ -99,6 +100,10 @@ class Runner {
   #hosting;
   #listeners;
   #admission;
+  #peerStores = new PeerStores({
+    mayBeLost: (name) => this.#mayLoseStore(name),
+    save: (ids) => this.#savePeerStores(ids),
+  });
   /** @type {Header} */
   #header;
   #writePacket;
@@ -165,11 +170,13 @@ class Runner {
       members: members.join(' '),
       from: name,
       boot: this.#boot,
+      ...(!hosting.isInCluster && { settingsSum: crc32(new TextEncoder().encode(node.settings())) }),
     };
     this.#writePacket = packetWriter(this.#header);
     this.#admission = new Admission(this.#header, {
       settings: node.settings(),
-      needsStore: !this.#traits.mayLoseStore,
+      stores: this.#peerStores,
+      describeLoss: (peer) => lostStoreMessage(peer, this.#traits.membersColumn !== null),
       // A program that names the contact decides itself whom its node joins.
       meet: (peer) => contact !== undefined || this.#meet(peer),
       post: (to, body) => this.#post(to, body),
@@ -194,16 +201,17 @@ class Runner {
     const owner = { protocol: protocol.name, name, members, added: this.#hosting.seat?.added ?? [] };
     // A loss may go unnoticed. Only a new cluster has had none, and a recording has no generations.
     const isNew = this.#hosting.startMs !== undefined || this.#hosting.onReport !== undefined;
-    const mayBeLost = () => this.#admission.isStoreExpected || (!isNew && this.#traits.numbersRequests);
+    const mayBeLost = () => !isNew && this.#traits.numbersRequests;
     // A node that has lost its store must not repeat the numbers of its last connections.
     const opening = openDisk(store, owner, this.#hosting.firstAttempt ?? between(0, 0xffff), mayBeLost);
     this.#closeStore = () => Promise.allSettled([opening]).then(() => store.close?.());
     const stored = await opening;
     this.#throwIfEnded();
     this.#disk = stored.disk;
-    const beganEmpty = stored.records.length === 0;
-    this.#announce(beganEmpty ? { beganEmpty } : { hasSaved: true });
-    if (beganEmpty && this.#admission.isStoreExpected) this.#report('store', lostStoreMessage(name));
+    if ([...this.#admission.expectedStores].some((id) => id !== stored.id))
+      throw new Error(lostStoreMessage(name, this.#traits.membersColumn !== null));
+    this.#peerStores.restore(stored.peerStores);
+    this.#announce({ store: stored.id ?? '' });
     const nowMs = this.#hosting.startMs ?? this.#clock.nowMs();
     const contact = wanted === undefined ? found : wanted;
     const { node } = protocol.start(
@@ -216,7 +224,26 @@ class Runner {
     if (this.#end) throw await this.stopped;
     this.#peers = members.filter((member) => member !== name);
     if (!this.#hosting.isInCluster) this.#admission.keepGreeting(this.#peers);
+    // A cluster's nodes have not greeted each other, and a lost store has to show before its node takes part.
+    else if (stored.id === undefined && !isNew) this.#admission.greet(this.#peers);
     this.#inbox.open();
+  }
+
+  /** @param {string} peer */
+  #mayLoseStore(peer) {
+    const { mayLoseStore, membersColumn } = this.#traits;
+    if (mayLoseStore || membersColumn === null || this.#peers === null) return mayLoseStore;
+    const members = valuesOf(this.cells(), membersColumn);
+    // A node that is no member yet knows of none.
+    return members.length > 0 && !members.includes(peer);
+  }
+
+  /** @param {Record<string, string>} ids */
+  #savePeerStores(ids) {
+    if (this.#traits.mayLoseStore) return;
+    this.#disk?.setPeerStores(ids);
+    // A recording has no writes without a step.
+    if (!this.#hosting.onReport) this.#inbox.push(() => this.#outbox.add(this.#outbox.latest, [], () => {}));
   }
 
   /** Has the protocol join a peer, unless it knows it. @param {string} peer @returns {boolean} whether it does */
@@ -373,6 +400,8 @@ class Runner {
 
   /** @param {Header & Traffic} packet */
   #handle(packet) {
+    // It may have arrived before this node knew what its store says of the sender.
+    if (!this.#admission.hasStore(packet)) return;
     if (packet.type !== 'message') {
       for (const event of this.#connections.receive(packet)) this.#step(event);
       return;
@@ -483,7 +512,10 @@ class Runner {
     } catch (error) {
       throw new Error(`A write to the store of ${this.#name} failed: ${messageOf(error)}`, { cause: error });
     }
-    if (!this.#header.hasSaved) this.#announce({ hasSaved: true });
+    if (this.#header.store || !this.#disk) return;
+    this.#announce({ store: this.#disk.id });
+    // Two followers might otherwise never hear from each other again.
+    if (!this.#traits.mayLoseStore && !this.#hosting.onReport) this.#admission.greet(this.#peers ?? []);
   }
 
   /** @param {Effect} effect */

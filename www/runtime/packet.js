@@ -4,17 +4,18 @@
 
 /**
  * `members` are separated by spaces. `boot` is drawn at each start, and tells two nodes with one name apart.
- * `beganEmpty` says that the sender had nothing saved at this start, and `hasSaved` that it has now.
+ * `store` is the id of the sender's store, and empty while it has saved nothing. `settingsSum` is a checksum of its
+ * rules and parameters. A cluster sets those for all its nodes, which therefore send none.
  * @typedef {{format: number, protocol: string, version: string, members: string, from: string, boot: string,
- *   beganEmpty?: boolean, hasSaved?: boolean}} Header
+ *   store?: string, settingsSum?: number}} Header
  */
 
 /**
  * `about` is the boot of the node that is answered. `gone` says that the sender has stopped.
- * `expectsStore` says that the receiver had saved state in an earlier start.
+ * `expectedStore` is the id of the store that the receiver had in an earlier start. A refusal that `isFinal` stops its receiver.
  * @typedef {{type: 'hello', isRunning?: boolean, settings?: string}
- *   | {type: 'welcome', about: string, isRunning: boolean, settings?: string, expectsStore?: boolean}
- *   | {type: 'refuse', about: string, reason: string}} Greeting
+ *   | {type: 'welcome', about: string, isRunning: boolean, settings?: string, expectedStore?: string | undefined}
+ *   | {type: 'refuse', about: string, reason: string, isFinal?: boolean}} Greeting
  * @typedef {{type: 'message', id: string, message: string, connection?: Connection}
  *   | {type: 'dial' | 'accept' | 'close', connection: Connection} | {type: 'gone'}} Traffic
  * @typedef {Header & (Greeting | Traffic)} Packet
@@ -29,7 +30,7 @@ export const PACKET_FORMAT = 3;
 export const CHARS_MAX = 16 << 20;
 const HEADER = ['protocol', 'version', 'members', 'from', 'boot'];
 /** The text fields of each type. */
-export const FIELDS = new Map([
+const FIELDS = new Map([
   ['hello', []],
   ['welcome', ['about']],
   ['refuse', ['about', 'reason']],
@@ -71,6 +72,7 @@ export function checkPacket(packet, me, types) {
   if (!fields) throw new Error('It has no known type.');
   const isMissing = (/** @type {string} */ field) => typeof packet[field] !== 'string';
   const missing = HEADER.find(isMissing) ?? fields.find(isMissing);
+  if (!['string', 'undefined'].includes(typeof packet.store)) throw new Error('It has no valid store.');
   if (missing) throw new Error(`It has no field “${missing}”.`);
   if (connection !== undefined || ['dial', 'accept', 'close'].includes(type)) {
     const { dialler, attempt } = Object(connection);

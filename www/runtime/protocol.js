@@ -19,7 +19,7 @@ import { readOutput } from './step-output.js';
 /** @import { Output } from './step-output.js' */
 /** @import { Obstacle, Traits } from './traits.js' */
 /** `output` is that of a plug-in's failed step. @typedef {import('./types/step.js').StepError & {output?: Output}} StepError */
-/** `src/wasm/step/wire.rs` explains these. @typedef {{hasChecksums: boolean, hasNotes: boolean, isInPlace: boolean, hasLongRequests?: boolean}} Mode */
+/** `src/wasm/step/wire.rs` explains these. @typedef {{hasChecksums: boolean, hasNotes: boolean, isInPlace: boolean}} Mode */
 /** @typedef {Awaited<ReturnType<typeof instantiate>>} LoadedProtocol */
 /**
  * Where a node stands in a cluster that can grow.
@@ -223,7 +223,10 @@ export class WasmNode {
 
   /** A request as its `reply` will name it. @param {string} request */
   canonical(request) {
-    return this.#call((binding) => binding.canonical(request), `Invalid request “${request}”. `);
+    return this.#call(
+      (binding) => binding.canonical(request),
+      `Invalid request “${request.length > 80 ? `${request.slice(0, 80)}…` : request}”. `,
+    );
   }
 
   free() {

@@ -3,6 +3,8 @@
  * Reports and packets pass through one thread, so their order there has every message sent before it is received.
  */
 
+import { recordedRequest } from './request-text.js';
+
 /** @typedef {'cut' | 'chance' | 'down' | 'closed' | 'full' | 'dropped'} Cause */
 
 /**
@@ -22,7 +24,7 @@
 /** `holder` is the node whose worker has the message, and null while it is on the bus. @typedef {{from: string, to: string, holder: string | null}} Flight */
 
 /** The first line of a recording. @param {string} version - the lab's */
-export const recordingHead = (version) => `> recording 3 ${version}`;
+export const recordingHead = (version) => `> recording 4 ${version}`;
 
 export class Recorder {
   isClosed = false;
@@ -61,7 +63,7 @@ export class Recorder {
     else if (event.type === 'message') this.#add(`${start} message ${this.#land(messageId)}`);
     else if (event.type === 'timer' && isForced) this.#add(`${start} force ${event.timer} at ${name}`);
     else if (event.type === 'timer') this.#add(`${start} timer ${name} ${timerIndex}`);
-    else if (event.type === 'request') this.#add(`${start} request ${event.request} at ${name}`);
+    else if (event.type === 'request') this.#add(`${start} request ${recordedRequest(event.request)} at ${name}`);
     else
       this.#add(`${start} ${event.type} ${event.peer} ${name} ${event.connection.dialler} ${event.connection.attempt}`);
     for (const { id, to } of sent) this.#flights.set(id, { from: name, to, holder: name });

@@ -65,11 +65,25 @@ export function indexedDbStore(database) {
   let connection;
   /** @type {(() => void) | undefined} */
   let unlock;
+  let hasEntries = false;
 
   /** @type {import('./indexed-db.js').Connection['transact']} */
   async function transact(mode, request) {
     connection ??= await connect(database, ENTRIES, DURABLE);
-    return connection.transact(mode, request);
+    try {
+      return await connection.transact(mode, request);
+    } catch (error) {
+      // Safari closes the connections of a tab in the background. A transaction then fails without any effect.
+      if (!unlock || !['InvalidStateError', 'UnknownError'].includes(Object(error).name)) throw error;
+      connection.close();
+      // A node whose database was deleted must fail, and not continue in an empty one.
+      const reopened = await connect(database, ENTRIES, { ...DURABLE, mustExist: true }).catch(() => null);
+      if (!reopened) throw error;
+      connection = reopened;
+      const [count] = await reopened.transact('readonly', (entries) => [entries.count()]);
+      if (count === 0 && hasEntries) throw error;
+      return reopened.transact(mode, request);
+    }
   }
 
   async function peek() {
@@ -93,9 +107,9 @@ export function indexedDbStore(database) {
     {
       async read() {
         unlock ??= await lock(database);
-        // Only a start may reconnect. A node whose database was deleted must fail, and not continue in an empty one.
         connection?.close();
         connection = undefined;
+        hasEntries = false;
         return readAll(transact);
       },
       async append(entry) {
@@ -103,6 +117,7 @@ export function indexedDbStore(database) {
       },
       async replace(entry) {
         await transact('readwrite', (entries) => [entries.clear(), entries.add(entry)]);
+        hasEntries = true;
       },
       close() {
         connection?.close();

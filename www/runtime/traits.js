@@ -6,6 +6,8 @@
  * @typedef {object} Traits
  * @property {string[]} reads
  * @property {string[]} textVerbs
+ * @property {string[]} rawVerbs
+ * @property {string | null} membersColumn
  * @property {{verb: string, charsMax: number} | null} textLimit
  * @property {{column: string, verb: string} | null} peers
  * @property {string | null} forwardTimer

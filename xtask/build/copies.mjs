@@ -10,6 +10,7 @@ import { PKG, filesUnder, readText, writeIfChanged } from './files.mjs';
 const SOURCES = {
   'embed.css': 'www/embed.css',
   'group.d.ts': 'www/runtime/types/group.d.ts',
+  'protocols.d.ts': 'www/runtime/types/protocols.d.ts',
   'runtime.d.ts': 'www/runtime/types/runtime.d.ts',
   'step.d.ts': 'www/runtime/types/step.d.ts',
   'plugin.d.ts': 'src/plugin/plugin.d.ts',

@@ -12,6 +12,7 @@ import { ROOT, Stop, say } from '../shell.mjs';
 import { commandsPage } from './command-reference.mjs';
 import { GENERATED, code, plain, table } from './markdown.mjs';
 import { describePlugin, pluginFile } from './plugin-reference.mjs';
+import { VOCABULARIES, vocabularyTypes } from './vocabulary-types.mjs';
 import { typePages } from './type-reference.mjs';
 
 /** @typedef {import('../../www/engine/shapes.js').Setup} Setup */
@@ -167,14 +168,17 @@ export async function referencePages() {
   const pages = await typePages();
   pages.set('docs/reference/commands.md', commandsPage(await commandLine()));
   const index = [];
+  const all = [];
   for (const key of protocolFolders()) {
     const described = await (existsSync(pluginFile(key)) ? describePlugin(key) : describeBuiltIn(key));
     pages.set(`docs/reference/${key}.md`, pageOf(described));
+    all.push(described);
     const { title, summary } = described.protocol;
     index.push(
       `## ${title}\n\n${summary} See its [reference](reference/${key}.md), or go to its [requests](reference/${key}.md#requests).\n`,
     );
   }
+  pages.set(VOCABULARIES, vocabularyTypes(all));
   const about = `Each protocol has a page with the names that [scripts](scenarios.md) use: its parameters, timers, messages, columns, requests, properties and rules.
 With \`transport sockets\`, those of the sockets apply as well.\n`;
   return pages.set(INDEX, [`# Protocol reference\n\n${GENERATED}\n\n${about}`, ...index].join('\n'));

@@ -138,7 +138,7 @@ const CLOCK = `export default { name: 'clock', timing: { clock: true }, init: ()
 
 for (const [protocol, lines, properties] of [
   ['raft', 'transport sockets\nparams heartbeat=200ms no_leader=1s spread=1s\nevery 300ms write x={n} to a'],
-  ['itchain', 'every 1s tx mint alice {n} to b'],
+  ['itchain', 'params engine=solo\nevery 1s tx mint alice {n} to b'],
   ['pocket', 'every 500ms ping b at a'],
   ['clock', 'at 100ms stamp at b', { pluginCode: { js: CLOCK } }],
 ]) {

@@ -13,7 +13,7 @@ import { describe, test } from 'node:test';
 import { loadProtocol, memoryStore, startCluster } from 'consensus-lab/runtime';
 import { openLab } from '../../support/core.mjs';
 import { MEMBERS, PATIENT, QUICK_RAFT, eventually, insist, sleep } from '../../support/real-time.mjs';
-import { REQUESTS } from '../../support/step-network.mjs';
+import { REQUESTS, membersFor } from '../../support/step-network.mjs';
 
 const PARAMS = { raft: QUICK_RAFT, watercraft: { step: '200ms' } };
 const STORED = new URL('../../data/real-time/', import.meta.url);
@@ -55,7 +55,8 @@ describe('the simulator follows a real cluster through faults', { concurrency: 3
     test(store ? `${key} with slow stores` : key, async (t) => {
       const [name, over] = key.split('-');
       const protocol = await loadProtocol(name, { sockets: over !== undefined });
-      const cluster = await startCluster({ protocol, members: MEMBERS, params: PARAMS[name], store, record: true });
+      const members = membersFor(name);
+      const cluster = await startCluster({ protocol, members, params: PARAMS[name], store, record: true });
       t.after(() => cluster.stop());
       await insist(() => cluster.request('a', REQUESTS[name]));
       for (const fault of [
@@ -290,7 +291,7 @@ test('a recorded line replays in the millisecond of the step before it', async (
 test('a recording that is damaged, too new or made with other settings says so', async () => {
   const text = stored('lost-write.txt');
   await assert.rejects(openLab(text.replace(' timer ', ' timer z')), /recording is damaged/);
-  await assert.rejects(openLab(text.replace('> recording 1', '> recording 4')), /has format “4”/);
+  await assert.rejects(openLab(text.replace('> recording 1', '> recording 5')), /has format “5”/);
   await assert.rejects(openLab(`${text}at 1ms crash a`), /before the end of the recording/);
   const other = await replayed(text.replace('spread=600ms', 'spread=900ms'));
   assert.match(other.status().notices.join(), /at step 2, and cannot follow it any further/);

@@ -14,6 +14,13 @@ async function start(t, options) {
   return node;
 }
 
+/** Gives a store another format, without checksums. */
+function relabel(store, format) {
+  const [first, ...rest] = store.read().map((entry) => ({ ...JSON.parse(entry), checksum: undefined }));
+  store.replace(JSON.stringify({ ...first, format, id: undefined, peerStores: undefined }));
+  for (const entry of rest) store.append(JSON.stringify(entry));
+}
+
 test('a plug-in’s requests, answers and values are whole, and a failed request changes nothing', async (t) => {
   const js = `export default { name: 'echo', init: () => ({ last: '' }), requests: {
     'echo {times} {word}'(ctx, s, { times, word }, request) {
@@ -56,26 +63,37 @@ test('a write that would overfill a plug-in’s disk fails, and an overfull stor
     assert.equal((await node.request('put', PATIENT)).status, status);
   await node.stop();
   const record = JSON.stringify({ write: [['old', JSON.stringify('x'.repeat(220_000))]] });
+  relabel(options.store, 3);
   options.store.append(JSON.stringify({ dials: [0], records: [record] }));
   assert.deepEqual((await start(t, options)).cells().count.values, ['5']);
 });
 
-test('the generation of a disk lasts over restarts', async (t) => {
-  const js = `export default { name: 'born', on: { Hello() {} },
-    init(ctx) { ctx.save({ n: 1 }); ctx.broadcast('Hello'); return { generation: ctx.diskGeneration }; } };`;
-  const options = { protocol: { js }, members: ['a', 'b'], transport: createBus(), joinMs: 5 };
-  await start(t, options);
-  const generationWith = async (store) => {
-    const node = await start(t, { ...options, name: 'b', store });
-    await node.stop();
-    return Number(node.cells().generation.text);
-  };
-  assert.equal(await generationWith(memoryStore()), 0);
-  const store = memoryStore();
-  const second = await generationWith(store);
-  assert.ok(second > 0);
-  assert.equal(await generationWith(store), second);
-  assert.ok((await generationWith(memoryStore())) > second);
+test('a node does not start from a store with a changed, missing or cut entry', async (t) => {
+  const options = { protocol: 'raft', params: QUICK_RAFT, store: memoryStore() };
+  const node = await start(t, options);
+  for (const value of [7000, 8000, 9000]) await insist(() => node.request(`write balance=${value}`));
+  await node.stop();
+  const entries = options.store.read();
+  for (const damaged of [
+    entries.map((entry) => entry.replace('7000', '1000')),
+    entries.toSpliced(-2, 1),
+    [entries[0].slice(0, 50)],
+    [entries[0].replace('"format":4', '"format":3'), ...entries.slice(1)],
+  ])
+    await assert.rejects(
+      start(t, { ...options, store: { ...memoryStore(), read: () => damaged } }),
+      /entry \d+ is damaged/,
+    );
+  const again = await start(t, options);
+  assert.equal(await insist(() => again.request('read balance')), '9000');
+});
+
+test('a node of WaterCraft keeps its register', async (t) => {
+  const options = { protocol: 'watercraft', params: { step: '100ms' }, store: memoryStore() };
+  const node = await start(t, options);
+  for (const request of ['set colour red', 'set size 2', 'delete size']) await insist(() => node.request(request));
+  await node.stop();
+  assert.deepEqual((await start(t, options)).cells().register.values, ['colour=red']);
 });
 
 test('a node of VR reports that it cannot recover', async (t) => {
@@ -91,11 +109,6 @@ test('a node of VR reports that it cannot recover', async (t) => {
 test('a store of an earlier format gets format 4 with its first write, and a later one is left alone', async (t) => {
   const store = memoryStore();
   const options = { protocol: 'raft', params: QUICK_RAFT, store };
-  const relabel = (format) => {
-    const [first, ...rest] = store.read();
-    store.replace(JSON.stringify({ ...JSON.parse(first), format }));
-    for (const entry of rest) store.append(entry);
-  };
   let value = 'nothing';
   for (const format of [1, 2, 3, 5]) {
     const node = await start(t, options);
@@ -104,7 +117,7 @@ test('a store of an earlier format gets format 4 with its first write, and a lat
     await insist(() => node.request(`write x=${value}`));
     await node.stop();
     assert.equal(JSON.parse(store.read()[0]).format, 4);
-    relabel(format);
+    relabel(store, format);
   }
   const before = store.read();
   await assert.rejects(start(t, options), /format 5, which needs a newer version/);

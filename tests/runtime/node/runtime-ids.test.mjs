@@ -13,10 +13,13 @@ async function startPair(t, protocol, pattern, params = {}) {
   const bus = createBus();
   const pair = { held: [], isHolding: false };
   const receivers = {};
+  const stores = { a: memoryStore(), b: memoryStore() };
   const transport = {
     open(name, receive) {
       receivers[name] = receive;
       return bus.open(name, (packet) => {
+        // So only a can be elected.
+        if (name === 'a' && /(Pre|Request)Vote\\"/.test(packet)) return;
         pair.onPacket?.(packet);
         if (pair.isHolding && name === 'b' && pattern.test(packet)) pair.held.push(() => receivers.b(packet));
         else receive(packet);
@@ -24,10 +27,10 @@ async function startPair(t, protocol, pattern, params = {}) {
     },
   };
   pair.start = async (name) => {
-    const settings = { name, members: ['a', 'b'], params: params[name], contact: name === 'b' ? 'a' : null };
+    const settings = { name, members: ['a', 'b'], params, contact: name === 'b' ? 'a' : null };
     // A busy machine must not make the leader step down.
     if (protocol === 'raft') settings.rules = { check_quorum: false };
-    pair[name] = await runNode({ ...settings, protocol, transport, store: memoryStore(), joinMs: 0, onProblem() {} });
+    pair[name] = await runNode({ ...settings, protocol, transport, store: stores[name], joinMs: 0, onProblem() {} });
     t.after(pair[name].stop);
   };
   await pair.start('a');
@@ -43,11 +46,7 @@ const counter = (sent, answered) => ({
       ClientResponse(ctx, s, { key, count }) { ${answered}; ctx.reply(request, 'x=' + count); } } };`,
 });
 const ADD = 'write x+=1';
-/** Only a runs for election. */
-const RAFT = {
-  a: { heartbeat: '50ms', no_leader: '300ms', election: '300ms', spread: '10ms' },
-  b: { no_leader: '5min' },
-};
+const RAFT = { heartbeat: '50ms', no_leader: '300ms', election: '300ms', spread: '10ms' };
 const texts = async (answers) => (await Promise.all(answers)).map(({ text }) => text);
 
 for (const [what, protocol] of Object.entries({
@@ -105,7 +104,7 @@ test('a Raft leader gives each of several equal writes and reads its own answer'
 });
 
 for (const protocol of ['raft', counter('const key = request', 'const request = key')]) {
-  test(`no answer from before a lost store reaches a request of ${protocol.js ? 'a plug-in' : 'Raft'}`, async (t) => {
+  test(`no answer from before a restart reaches a request of ${protocol.js ? 'a plug-in' : 'Raft'}`, async (t) => {
     const pair = await startPair(t, protocol, /ClientResponse/, protocol === 'raft' ? RAFT : {});
     pair.isHolding = true;
     const options = { ...PATIENT, waitForLeader: true };
@@ -170,8 +169,7 @@ test('a plug-in’s ids travel in its messages, beside the bodies that its code 
 });
 
 test('WaterCraft answers each of several equal sets', async (t) => {
-  const params = { step: '200ms' };
-  const pair = await startPair(t, 'watercraft', /^$/, { a: params, b: params });
+  const pair = await startPair(t, 'watercraft', /^$/, { step: '200ms' });
   await insist(() => pair.b.request('set colour blue', PATIENT));
   const answers = await Promise.all(Array.from({ length: 5 }, () => pair.b.request('set colour red', PATIENT)));
   assert.deepEqual(new Set(answers.map(({ status }) => status)), new Set(['done']));

@@ -73,32 +73,59 @@ test('a plug-in with other code is refused', async (t) => {
   await assert.rejects(start('b', { protocol: { js: `${js}\n` } }), /different code for idle/);
 });
 
-test('peers with different settings report each other once', async (t) => {
-  const { start, problems, kinds } = network(t, { protocol: 'watercraft' });
+test('a node with other settings is refused, and learns which they are', async (t) => {
+  const { start, kinds } = network(t, { protocol: 'watercraft' });
   await start('a');
   await (await start('c', { params: { step: '1000ms' } })).stop();
-  await start('b', { params: { host: 'largest' }, rules: { merge_registers: false } });
-  assert.deepEqual(kinds(), ['a settings', 'b settings']);
-  assert.match(problems[0].message, /only b has host=largest, only a has \+merge_registers, only a has host=smallest/);
+  await assert.rejects(
+    start('b', { params: { host: 'largest' }, rules: { merge_registers: false } }),
+    /Only b has host=largest\. Only a has \+merge_registers\. Only a has host=smallest\./,
+  );
+  assert.deepEqual(kinds(), ['a refused']);
+  await start('b');
 });
 
-test('a node that has lost its store is reported, and gets no answer to a request from before', async (t) => {
-  const { start, kinds } = network(t, { protocol: 'raft', params: QUICK_RAFT });
-  const [a] = [await start('a'), await start('b')];
-  await insist(() => a.request('write x=1'));
-  const store = memoryStore();
-  const first = await start('c', { store });
-  await eventually(async () => {
-    await first.request('cas lock nothing ann');
-    return (await first.request('read lock')).text === 'ann';
-  });
-  await first.stop();
-  await (await start('c', { store })).stop();
-  assert.deepEqual(kinds(), []);
+/** Three nodes of Raft that have all stored a write. */
+async function raftWithWrite(t) {
+  const { start, ...rest } = network(t, { protocol: 'raft', params: QUICK_RAFT, joinMs: 100 });
+  const stores = Object.fromEntries(MEMBERS.map((name) => [name, memoryStore()]));
+  const restart = (name) => start(name, { store: stores[name] });
+  const nodes = await Promise.all(MEMBERS.map(restart));
+  await insist(() => nodes[0].request('write x=1'));
+  await eventually(() => nodes.every((node) => node.cells().store.values.includes('x=1')));
+  return { ...rest, start, restart, nodes };
+}
+
+test('a node that has lost its store does not start, even beside peers that have restarted', async (t) => {
+  const { start, restart, nodes } = await raftWithWrite(t);
+  await Promise.all(nodes.map((node) => node.stop()));
+  const b = await restart('b');
+  await assert.rejects(start('c'), /c has lost the store that it had.*“remove c”/);
+  await restart('c');
+  assert.equal(await insist(() => b.request('read x')), '1');
+});
+
+test('a node that has started unseen without its store stops at its first contact', async (t) => {
+  const { bus, start, nodes } = await raftWithWrite(t);
+  await nodes[2].stop();
+  bus.partition([['a', 'b']]);
   const empty = await start('c');
-  assert.notEqual((await empty.request('cas lock nothing bob', { waitForLeader: true })).status, 'done');
-  await eventually(() => kinds().length === 3);
-  assert.deepEqual(kinds(), ['a store', 'b store', 'c store']);
+  bus.heal();
+  assert.match((await empty.stopped).message, /c has lost the store/);
+  await insist(() => nodes[0].request('write x=2'));
+});
+
+test('a member that was removed returns with an empty store', async (t) => {
+  const { start, nodes } = await raftWithWrite(t);
+  const [a, b, c] = nodes;
+  await c.stop();
+  await eventually(async () => {
+    await a.request('remove c');
+    return [a, b].every((node) => !node.cells().members.values.includes('c'));
+  });
+  const empty = await start('c');
+  await insist(() => a.request('add c'));
+  await eventually(() => empty.cells().store.values.includes('x=1'));
 });
 
 test('WaterCraft may return with an empty store', async (t) => {

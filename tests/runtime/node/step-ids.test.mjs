@@ -90,13 +90,13 @@ function run(protocol, settings, requests, hasIds) {
 const RAFT = ['write x+=1', 'read x', 'cas y 1 2', 'compact', 'learn c', 'add c'];
 const ORDERS = ['ask hello of b', 'ping a', 'transmit hello to c', 'flood 3 to a', 'fill 9 to b', 'broadcast hello'];
 
-for (const { name, sockets = false, requests, answersLater = true, ...settings } of [
+for (const { name, sockets = false, requests, ...settings } of [
   { name: 'raft', requests: RAFT, params: QUICK_RAFT },
   { name: 'raft', requests: RAFT, params: QUICK_RAFT, rules: { lease_read: true } },
   { name: 'raft', sockets: true, requests: [...RAFT, 'ping b'], params: QUICK_RAFT },
   { name: 'watercraft', requests: ['set colour red', 'append list x', 'delete colour', 'send hello'] },
   { name: 'watercraft', requests: ['set colour red'], rules: { version_values: false } },
-  { name: 'itchain', requests: ['tx mint alice 1', 'query get alice'], answersLater: false },
+  { name: 'itchain', requests: ['tx mint alice 1', 'query get alice'], params: { engine: 'solo' } },
   { name: 'pocket', requests: [...ORDERS, 'raw 00 to c', 'send hello to b'] },
   { name: 'vr', requests: ['write x', 'read'] },
   { name: 'vr', sockets: true, requests: ['write x', 'read', 'ping b'] },
@@ -107,7 +107,7 @@ for (const { name, sockets = false, requests, answersLater = true, ...settings }
     const protocol = await loadProtocol(name, { sockets });
     const { checksums, open, lateCount } = run(protocol, settings, requests, true);
     assert.deepEqual([...open.values()], []);
-    assert.equal(lateCount > 0, answersLater);
+    assert.ok(lateCount > 0);
     assert.deepEqual(checksums, run(protocol, settings, requests, false).checksums);
   });
 }

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadProtocol } from 'consensus-lab/step';
 import { MEMBERS } from '../../support/real-time.mjs';
-import { REQUESTS, StepNetwork } from '../../support/step-network.mjs';
+import { REQUESTS, StepNetwork, membersFor } from '../../support/step-network.mjs';
 
 const raft = await loadProtocol('raft');
 const startRaft = (options) => raft.start({ name: 'a', members: MEMBERS, ...options });
@@ -16,7 +16,8 @@ for (const [name, request] of Object.entries(REQUESTS)) {
   for (const sockets of ['pocket', '2pc', 'vr'].includes(name) ? [false] : [false, true]) {
     test(`${name}${sockets ? ' over sockets' : ''} serves a request, and a copy takes each step alike`, async () => {
       const protocol = await loadProtocol(name, { sockets });
-      const network = new StepNetwork(protocol, MEMBERS, (node, event) => {
+      const members = membersFor(name);
+      const network = new StepNetwork(protocol, members, (node, event) => {
         const before = node.cells();
         const [one, other] = [node.copy(), node.copy()];
         assert.deepEqual(JSON.parse(JSON.stringify(one.step(event))), other.step(event));
@@ -27,7 +28,7 @@ for (const [name, request] of Object.entries(REQUESTS)) {
         network.replies.map((reply) => [reply.request, reply.status]),
         [[request, 'done']],
       );
-      const restarted = (disk) => protocol.start({ name: 'a', members: MEMBERS, disk }).node;
+      const restarted = (disk) => protocol.start({ name: 'a', members, disk }).node;
       assert.deepEqual(restarted(network.disks.a).disk(), restarted(network.nodes.a.disk()).disk());
     });
   }
@@ -61,7 +62,7 @@ test('a bad event names its cause, and leaves the node unchanged', () => {
     [{ type: 'message', from: 'b', message: '{"Vote":1}' }, /cannot be read: unknown variant `Vote`/],
     [{ type: 'message', from: 'b', message: {} }, /Invalid message: expected a string/],
     [{ type: 'request', request: 'wirte x=1' }, /no request “wirte”/],
-    [{ type: 'request', request: `write ${'x'.repeat(5000)}` }, /at most 4096 bytes/],
+    [{ type: 'request', request: `write ${'x'.repeat(5000)}=1` }, /A key has 1 to 1,000 bytes/],
     [{ type: 'request', request: 'write \ud800' }, /surrogate/],
     [{ type: 'connected', peer: 'b' }, /Invalid connection/],
     [{ type: 'connected', peer: 'b', connection: { dialler: 'c', attempt: 0 } }, /“c”/],

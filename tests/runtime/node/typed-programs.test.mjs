@@ -24,3 +24,7 @@ for (const file of ['tests/support/runtime-program.mjs', 'tests/support/group-pr
     assert.equal(node([file]), 'finished\n');
   });
 }
+
+test('a misspelled rule, parameter, timer or column does not compile', () => {
+  node([...TSC.split(' '), 'tests/support/misspelled-program.mjs']);
+});

@@ -1,8 +1,30 @@
 /** `consensus-lab/runtime`: runs the nodes of `consensus-lab/step` on real timers, with a transport and a store. */
 
-import type { Answer, Cells, Effect, NodeEvent, Protocol, ProtocolSource, Settings } from './step.js';
+import type {
+  Answer,
+  Cells,
+  Effect,
+  NodeEvent,
+  Protocol,
+  ProtocolSource,
+  RaftApplied,
+  Settings,
+  Vocabulary,
+  VocabularyOf,
+} from './step.js';
 
-export type { Answer, Cells, Effect, NodeEvent, Protocol, ProtocolSource, Settings };
+export type {
+  Answer,
+  Cells,
+  Effect,
+  NodeEvent,
+  Protocol,
+  ProtocolSource,
+  RaftApplied,
+  Settings,
+  Vocabulary,
+  VocabularyOf,
+};
 export { loadProtocol } from './step.js';
 
 /**
@@ -63,27 +85,26 @@ export interface Bus extends Transport {
 }
 
 /** A step whose writes are durable. `event` is null for the node's start. */
-export interface Step {
+export interface Step<V extends Vocabulary = Vocabulary> {
   name: string;
-  event: NodeEvent | null;
-  effects: Effect[];
-  cells: Cells;
+  event: NodeEvent<V> | null;
+  effects: Effect<V>[];
+  cells: Cells<V>;
 }
 
 export interface Problem {
   /** The node that reports it; empty for the cluster. */
   name: string;
   /**
-   * `malformed` and `overflow` are dropped packets, and `refused` is a peer of another cluster or version.
-   * `settings` is a peer with other rules or parameters, and `store` a store that was lost or does not answer, or a
+   * `malformed` and `overflow` are dropped packets, and `refused` is a peer of another cluster or version, one with
+   * other rules or parameters, or one that has lost its store. `store` is a store that does not answer, or a
    * node of VR that does not recover. `plugin` is a failed step of a plug-in. `discarded` is a group's confirmed value that
-   * has lost a conflict in a merge. Later versions may add kinds.
+   * has lost a conflict, after `takeOver` or between groups that were founded apart. Later versions may add kinds.
    */
   kind:
     | 'malformed'
     | 'overflow'
     | 'refused'
-    | 'settings'
     | 'store'
     | 'plugin'
     | 'transport'
@@ -97,14 +118,15 @@ export interface Problem {
   value?: Json;
 }
 
-export interface RunOptions extends Settings {
-  protocol: Protocol | ProtocolSource;
-  onStep?: (step: Step) => void;
+export interface RunOptions<P extends Protocol | ProtocolSource = Protocol | ProtocolSource>
+  extends Settings<VocabularyOf<P>> {
+  protocol: P;
+  onStep?: (step: Step<VocabularyOf<P>>) => void;
   /** The default writes a warning to the console. */
   onProblem?: (problem: Problem) => void;
 }
 
-export interface NodeOptions extends RunOptions {
+export interface NodeOptions<P extends Protocol | ProtocolSource = Protocol | ProtocolSource> extends RunOptions<P> {
   name: string;
   transport: Transport;
   store: Store;
@@ -124,10 +146,12 @@ export interface RequestOptions {
   waitForLeader?: boolean;
 }
 
-/** Runs one node in this thread. Rejects if an option is invalid, its store cannot be used, or its peers refuse it. */
-export function runNode(options: NodeOptions): Promise<RunningNode>;
+/** Runs one node in this thread. Rejects if an option is invalid, its store is damaged or known to be lost, or its peers refuse it. */
+export function runNode<P extends Protocol | ProtocolSource>(
+  options: NodeOptions<P>,
+): Promise<RunningNode<VocabularyOf<P>>>;
 
-export interface RunningNode {
+export interface RunningNode<V extends Vocabulary = Vocabulary> {
   readonly name: string;
   /**
    * Rejects, without any effect, if the request is invalid or a plug-in's handler of it fails. After a timeout or a
@@ -135,14 +159,14 @@ export interface RunningNode {
    */
   request(request: string, options?: RequestOptions): Promise<Answer>;
   /** The cells after the latest step whose writes are durable. */
-  cells(): Cells;
+  cells(): Cells<V>;
   /** Resolves once the store and the name are free for another node. */
   stop(): Promise<void>;
   /** Resolves with the error that has stopped the node, or with null after `stop`. */
   readonly stopped: Promise<Error | null>;
 }
 
-export interface ClusterOptions extends RunOptions {
+export interface ClusterOptions<P extends Protocol | ProtocolSource = Protocol | ProtocolSource> extends RunOptions<P> {
   /** To continue from the stores of a cluster that has grown: the names that `add` has given it, in their order. */
   added?: readonly string[];
   /** To continue without the nodes that have left. They stay down, and their stores are read only by a `restart`. */
@@ -155,16 +179,18 @@ export interface ClusterOptions extends RunOptions {
 }
 
 /** Starts one worker for each member, and one for the bus that connects them. */
-export function startCluster(options: ClusterOptions): Promise<Cluster>;
+export function startCluster<P extends Protocol | ProtocolSource>(
+  options: ClusterOptions<P>,
+): Promise<Cluster<VocabularyOf<P>>>;
 
-export interface Cluster {
+export interface Cluster<V extends Vocabulary = Vocabulary> {
   /** All names so far, also those of nodes that were added or have left. */
   readonly members: readonly string[];
   readonly bus: Bus;
   /** As the `request` of a single node. At a node that is down or paused, the answer is `failed`. */
   request(name: string, request: string, options?: RequestOptions): Promise<Answer>;
   /** Resolves with null if the node is down. */
-  cells(name: string): Promise<Cells | null>;
+  cells(name: string): Promise<Cells<V> | null>;
   isUp(name: string): boolean;
   /** Terminates the node's worker. */
   crash(name: string): Promise<void>;
@@ -181,9 +207,9 @@ export interface Cluster {
   pause(name: string): Promise<void>;
   resume(name: string): Promise<void>;
   /** Fires a running timer now. Rejects for one that measures time which others rely on, such as a lease. */
-  force(name: string, timer: string): Promise<void>;
+  force(name: string, timer: V['timer']): Promise<void>;
   /** Switches a rule at all nodes at once, and for those that start later. Stores do not keep it. */
-  switchRule(id: string, isOn: boolean): Promise<void>;
+  switchRule(id: V['rule'], isOn: boolean): Promise<void>;
   /**
    * The run so far, as a script that the lab's page and `consensus-lab run` replay. It needs the option `record`. It
    * has all that led to an answer which you have awaited, and after `stop` the whole run.
@@ -217,13 +243,16 @@ export interface GroupOptions {
   name?: string;
   /** Only with a transport: the names that peers may have, the same list at each. The default is `a` to `p`. */
   members?: readonly string[];
-  /** Keeps the values while no peer runs. It must return a separate store for each name, and a tab calls it for several. */
+  /**
+   * Keeps the values while no peer runs. It must return a separate store for each name, and a tab calls it for several.
+   * The default is IndexedDB on a page with HTTPS or on localhost, and elsewhere memory. `memoryStore` keeps nothing.
+   */
   store?: (name: string) => Store;
   /** The default writes a warning to the console. After the kind `stopped`, the peer has left. */
   onProblem?: (problem: Problem) => void;
 }
 
-/** Joins or founds the WaterCraft group with this id. Resolves once it has the values of its stores and of the peers that it reaches. The types are not checked. */
+/** Joins or founds the group with this id. Resolves once it has the values of its stores and of the peers that it reaches. The types are not checked. */
 export function joinGroup<Value = Json, Presence = Json>(
   id: string,
   options?: GroupOptions,
@@ -233,12 +262,12 @@ export function joinGroup<Value = Json, Presence = Json>(
 export interface Group<Value = Json, Presence = Json> {
   /** A tab that returns from a freeze or the back/forward cache gets another if its own has been taken. */
   readonly name: string;
-  /** Null while such a tab joins again, and after the peer has left. */
+  /** Null while no host decides this peer's changes. */
   readonly host: string | null;
   readonly isHost: boolean;
   /**
    * `online`: changes are decided. `no-server`: they are, but this device does not reach the signalling server.
-   * `offline`: this peer is cut off or is joining again, and its updates wait. `left`: it has left for good.
+   * `offline`: this peer's side of the group may not decide, or it is joining again, and its changes wait. `left`: it has left for good.
    */
   readonly status: 'online' | 'no-server' | 'offline' | 'left';
   /** Sorted, and with this peer. */
@@ -251,7 +280,7 @@ export interface Group<Value = Json, Presence = Json> {
   /** Sorted by key. */
   entries(): readonly (readonly [key: string, value: Value])[];
   /**
-   * Resolves when a host has applied the change and sent it to its peers, and this peer has it. Rejects with a
+   * Resolves when the change is confirmed: the deciding side has stored it, and this peer has it. Rejects with a
    * `TypeError` if the value is not JSON, and otherwise with a `GroupError`.
    */
   set(key: string, value: Value): Promise<void>;
@@ -260,9 +289,14 @@ export interface Group<Value = Json, Presence = Json> {
   /**
    * Sets a key to the result of `fn`, which runs again if the host has another version than it saw. If it returns
    * `undefined`, the key stays as it is. Resolves with the key's value right after the update. Rejects as `set` does,
-   * or with what `fn` throws. On a device that is cut off, it waits for eight timeouts at most.
+   * or with what `fn` throws.
    */
   update(key: string, fn: (value: Value | undefined) => Value | undefined): Promise<Value | undefined>;
+  /**
+   * Lets an `offline` peer, and those that it reaches, go on without the others. Call it only if they will not return:
+   * this side lacks what they have confirmed without it. Resolves once it has a host, and does nothing if it has one.
+   */
+  takeOver(): Promise<void>;
   /** Calls the listener after each change of the values, the peers, their presence, the host, the name or the status. The result unsubscribes. */
   subscribe(listener: () => void): () => void;
   /** Rejects the unconfirmed changes. The values stay readable. */
