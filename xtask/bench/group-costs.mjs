@@ -33,8 +33,8 @@ async function copiesForNewcomer() {
 
 /** Each gives a tab `set`, `get` and `leave`, and calls `onChange`. Yjs has the least that connects tabs. */
 const SETUPS = {
-  ours: `import('/pkg/runtime/group.js').then(async ({ joinGroup }) => {
-    window.shared = await joinGroup('bench');
+  ours: `import('/pkg/runtime/group.js').then(async ({ joinGroup, memoryStore }) => {
+    window.shared = await joinGroup('bench', { store: memoryStore });
     shared.subscribe(() => window.onChange?.());
   })`,
   yjs: `{

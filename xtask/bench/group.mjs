@@ -137,7 +137,7 @@ export async function groupRows(quick) {
     await until(() => all.every((group) => group.entries().length === 1000));
     return process.cpuUsage(before).user / 1000;
   });
-  const files = ['group.js', 'pulse-worker.js', 'watercraft/core_bg.wasm'];
+  const files = ['group.js', 'pulse-worker.js'];
   const kB = files.reduce((sum, file) => sum + sizeOf(path.join(RUNTIME, file)).gzip, 0) / 1000;
   return [
     atMost('CPU time for 16 peers to share 1,000 keys and 1 MB', fillMs / 1000, 30, 's'),

@@ -39,6 +39,7 @@ import { mutantRows } from './mutants.mjs';
 import { homeRows } from './home.mjs';
 import { groupCostRows } from './group-costs.mjs';
 import { groupDeviceRows } from './group-devices.mjs';
+import { groupPairRows } from './group-pairs.mjs';
 import { groupRows } from './group.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
@@ -119,6 +120,7 @@ const GROUPS = {
   group: { about: 'peers that share values with joinGroup', rows: groupRows },
   'group-costs': { about: 'a group on a slow link, against Yjs, and in a Vite build', rows: groupCostRows },
   'group-devices': { about: 'a group over WebRTC: idle traffic, and a new host', rows: () => groupDeviceRows() },
+  'group-pairs': { about: 'a group against another build, and Raft with many keys', rows: groupPairRows },
   search: { about: 'the checker natively', rows: searchRows, isNative: true },
   plugins: { about: 'a plug-in’s steps, search and edits in the page', rows: pluginRows },
   commit: { about: 'Raft’s commits, against the crate raft', rows: commitRows, isNative: true },
