@@ -1,7 +1,7 @@
 //! Tests that invalid input is ignored with a note, changes no state and causes no panic. Invalid snapshots and
 //! membership changes are tested in their own modules.
 
-use crate::storage::entry::WORD_CHARS_MAX;
+use crate::storage::entry::{KEY_BYTES_MAX, VALUE_BYTES_MAX, WORD_CHARS_MAX};
 use crate::storage::log::LOG_ENTRIES_MAX;
 use std::sync::Arc;
 
@@ -110,12 +110,12 @@ fn entries_with_an_invalid_configuration_or_term_change_nothing() {
 
 #[test]
 fn entries_with_overlong_strings_change_nothing() {
-    let long: Arc<str> = "k".repeat(WORD_CHARS_MAX + 1).into();
-    let session = ClientSession { client: Arc::clone(&long), serial: 1 };
+    let above = |limit: usize| -> Arc<str> { "k".repeat(limit + 1).into() };
+    let session = ClientSession { client: above(WORD_CHARS_MAX), serial: 1 };
     for (command, session) in [
-        (Command::Increase { key: Arc::clone(&long), by: 1 }, None),
-        (Command::write(Some(&long), "1"), None),
-        (Command::write(None, &long), None),
+        (Command::Increase { key: above(KEY_BYTES_MAX), by: 1 }, None),
+        (Command::write(Some(&above(KEY_BYTES_MAX)), "1"), None),
+        (Command::write(None, &above(VALUE_BYTES_MAX)), None),
         (Command::Noop, Some(session)),
     ] {
         let message = Message::AppendEntries(append(1, 2, vec![noop(), Entry::new(1, command, session)]));

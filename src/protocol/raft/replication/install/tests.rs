@@ -4,7 +4,7 @@ use super::*;
 use crate::members::membership::Membership;
 use crate::message::{AppendEntries, Request};
 use crate::node::{Answer, Effect, Event};
-use crate::storage::entry::{Command, Entry};
+use crate::storage::entry::{Command, Entry, KEY_BYTES_MAX};
 use crate::tests::fixture::{Bench, answer as answer_of, notes, sent};
 
 /// A chunk of a snapshot up to index 9 with the keys k0 to k3, from node 1 as leader of term 2.
@@ -66,7 +66,10 @@ fn an_invalid_snapshot_only_leaves_a_note() {
         InstallSnapshot { offset: u32::MAX, ..piece(0, 4, true) },
         InstallSnapshot { parts: pairs(PARTS_MAX + 1), ..piece(0, 4, true) },
         InstallSnapshot { offset: 1, parts: pairs(PARTS_MAX), ..piece(0, 4, true) },
-        InstallSnapshot { parts: [Part::Pair("k".repeat(99).into(), "1".into())].into(), ..piece(0, 4, true) },
+        InstallSnapshot {
+            parts: [Part::Pair("k".repeat(KEY_BYTES_MAX + 1).into(), "1".into())].into(),
+            ..piece(0, 4, true)
+        },
     ];
     for message in bad {
         assert_eq!(bench.ignores(1, Message::InstallSnapshot(Box::new(message))), [Note::BadSnapshot(NodeId(1))]);
