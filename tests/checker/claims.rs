@@ -116,7 +116,8 @@ fn a_result_names_its_start_state_and_all_bounds() {
     let (known, report) = finish(&Query { start_state: "change".into(), ..raft_without("own_term_before_change") });
     assert_eq!((known.ending, report.start.id), (Ending::Shortest, "change"));
     assert!(report.start.script.contains("remove d at a"), "{report:?}");
-    assert!(report.details[0].contains("(“change”). The script reaches it with 8 actions"), "{report:?}");
+    assert!(report.details[0].starts_with("Other rules: "), "{report:?}");
+    assert!(report.details[1].contains("(“change”). The script reaches it with 8 actions"), "{report:?}");
     let text = finish(&untimed(raft_without("vote_once"), &[("timers", 1)])).1.to_line();
     for part in ["nodes a b c;", "at most 1 timeout, 0 crashes, 0 restarts", "no other timer fires", "election_safety"]
     {

@@ -153,6 +153,8 @@ fn quick_counterexamples_are_found_and_proved_again() {
 fn a_start_state_that_names_a_rule_leads_to_an_early_counterexample() {
     // 50 of the systematic strategy, and those of the random runs, which begin 14 later.
     const SLICES_MAX: usize = 50 + 36;
+    // The user's own rules have no lease, and are searched first.
+    const OWN_RULES_SLICES: usize = 240;
     for (protocol, rule, start) in [
         ("itchain", "count_anew", "bridge"),
         ("itchain", "elect_again", "halves"),
@@ -160,9 +162,13 @@ fn a_start_state_that_names_a_rule_leads_to_an_early_counterexample() {
         ("raft", "own_term_commit", "rivals"),
     ] {
         let asked = Query { protocol: protocol.to_owned(), off: vec![rule.to_owned()], ..Query::default() };
-        // This search has all start states from the beginning, whatever their rules.
-        let mut search = Search::replayable(protocol::registry(), &asked).expect("the rule exists");
-        let is_found = (0..=SLICES_MAX).any(|_| {
+        // A replayable search has all start states from the beginning, but the lease's counterexample cannot be replayed.
+        let (search, slices_max) = match start {
+            "lease" => (Search::with(protocol::registry(), &asked), OWN_RULES_SLICES + SLICES_MAX),
+            _ => (Search::replayable(protocol::registry(), &asked), SLICES_MAX),
+        };
+        let mut search = search.expect("the rule exists");
+        let is_found = (0..=slices_max).any(|_| {
             search.advance();
             search.known().found.is_some()
         });

@@ -168,7 +168,7 @@ fn equal_votes_of_two_elections_do_not_share_a_line() {
 #[test]
 fn the_steps_of_a_counterexample_are_numbered_as_the_checker_counts_them() {
     let file = "docs/counterexamples/raft/vote_once.txt";
-    for args in [&["run", file][..], &["find", "--protocol", "raft", "--off", "vote_once"]] {
+    for args in [&["run", file][..], &["find", "--protocol", "raft", "--off", "vote_once", "--from", "paper"]] {
         let text = out(&call(args));
         assert!(text.contains("> step 5  ") && text.contains("✗ step 6  "), "{text}");
     }

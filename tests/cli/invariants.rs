@@ -147,7 +147,7 @@ fn a_paxos_that_throws_or_never_answers_fails_sweep_and_swarm() {
 #[test]
 fn runs_without_an_answered_request_are_counted_and_fail_as_a_whole() {
     let code = "export default { name: 'idle', init: () => ({}), requests: { poke() {} },
-        invariants: { fine: () => true } };";
+        invariants: { fine: () => true }, workload: { mayBlock: ['poke'] } };";
     let file = folder("idle", &[("idle.js", code)]).join("idle.js");
     for command in ["sweep", "swarm"] {
         let args = [command, "--protocol", "idle", "--transport", "direct", "--seeds", "2", "--plugin"];
@@ -159,16 +159,16 @@ fn runs_without_an_answered_request_are_counted_and_fail_as_a_whole() {
 }
 
 #[test]
-fn a_sweep_reports_a_request_that_it_cannot_read_with_its_script() {
+fn a_sweep_refuses_a_workload_with_a_request_that_it_cannot_read() {
     let code = "export default { name: 'typo', init: () => ({}), invariants: { fine: () => true },
         requests: { 'put {value}': (ctx, s, blanks, request) => ctx.reply(request) },
         workload: { actions: [[1, 'put at {node}'], [1, 'put 1 at {node}']] } };";
     let file = folder("typo", &[("typo.js", code)]).join("typo.js");
     let args = ["sweep", "--protocol=typo", "--transport=direct", "--faults=loss", "--seeds=8", "--json", "--plugin"];
-    let text = out(&call(&[&args[..], &[&file.to_string_lossy()]].concat()));
-    let failed: Vec<&str> = text.lines().filter(|line| line.contains(r#""outcome":"violated""#)).collect();
-    assert!(failed.iter().all(|line| line.contains(r#""script":"#)), "{text}");
-    assert!(failed.iter().any(|line| line.contains("at 1s      put at ")), "{text}");
+    let output = call(&[&args[..], &[&file.to_string_lossy()]].concat());
+    let text = errors(&output);
+    assert!(text.contains("cannot play “put at {node}”. Expected “put {value}”"), "{text}");
+    assert_eq!(output.status.code(), Some(2), "{text}");
 }
 
 #[test]

@@ -98,7 +98,8 @@ fn the_chain_of_a_stale_read_has_the_operations_that_it_contradicts() {
 const ATOMIC: &str = "
     const keep = (ctx, s, _, request) => void s.open.push({ request });
     export default {
-      name: 'atomic', init: () => ({ value: 'none', open: [] }), linearizable: 'register',
+      name: 'atomic', init: () => ({ value: 'none', open: [] }),
+      linearizable: { model: 'register', ignore: ['apply', 'end'] },
       requests: {
         read: keep, 'write {value}': keep, 'cas {old} {new}': keep,
         'apply {index}'(ctx, s, { index }) {
@@ -187,9 +188,9 @@ fn the_requests_of_a_conflict_are_found_among_thousands_of_steps() {
 
 #[test]
 fn a_request_that_the_model_lacks_is_named_and_leaves_its_key_undecided() {
-    let code = puppet("get {key}, put {key}={value}, delete {key}, clear", "'kv'");
+    let code = puppet("get {key}, put {key}={value}, erase {key}, clear", "'kv'");
     for (request, is_violated, unknown) in
-        [("delete x", false, "“delete” and “say”"), ("delete y", true, "“say”"), ("clear", true, "“clear” and “say”")]
+        [("erase x", false, "“erase” and “say”"), ("erase y", true, "“say”"), ("clear", true, "“clear” and “say”")]
     {
         let steps = ["put x=1", "say done ok", request, "say done ok", "get x", "say done none"];
         let lines = steps.map(|step| format!("at 1s {step} at a\n")).concat();

@@ -420,7 +420,7 @@ fn a_search_finds_a_run_that_reaches_a_goal() {
     let output = call(&[&["find", "--protocol", "raft", "--timers", "3"], &reach[..]].concat());
     let script = out(&output);
     assert_eq!(output.status.code(), Some(0), "{script}{}", errors(&output));
-    assert!(script.starts_with("# The condition is reached after "), "{script}");
+    assert!(script.starts_with("# With 15 other rules off, the condition is reached after "), "{script}");
     assert!(script.contains("\nexpect     role c is leader\nexpect     term c is 2\nverdict    holds\n"), "{script}");
     assert!(out(&call_with(&["run", "-"], &script)).starts_with("passed  -: ✅ holds"), "{script}");
     let output = call(&["find", "--protocol", "raft", "--timers", "1", "--reach", "term c is 2"]);

@@ -148,14 +148,18 @@ fn run_shows_a_script_apart_whose_property_could_not_be_checked() {
 
 #[test]
 fn a_search_in_which_an_invariant_gives_up_proves_nothing() {
-    let code = "export default { name: 'store', linearizable: 'kv', init: () => ({}), workload: { nodes: [1, 1] },
+    let code = "export default { name: 'store', linearizable: 'kv', init: () => ({}),
+        workload: { nodes: [1, 1], actions: [[1, 'put x {n} at {node}'], [1, 'get x at {node}']] },
+        starts: { one: { script: 'nodes a\\nat 0s put x 1 at a\\nat 0s erase x at a\\nrun 0s',
+          requests: ['get x', 'put x 2'] } },
         requests: {
           'put {key} {value}'(ctx, s, { key, value }, request) { s[key] = value; ctx.reply(request); },
           'get {key}'(ctx, s, { key }, request) { ctx.reply(request, s[key] ?? 'null'); },
-          'delete {key}'(ctx, s, { key }, request) { delete s[key]; ctx.reply(request); },
+          'erase {key}'(ctx, s, { key }, request) { delete s[key]; ctx.reply(request); },
         } };";
-    assert_eq!(result("store", code, "find --requests 2 --events 0", 1)["outcome"], "held");
-    assert_says(&result("store", code, "find --requests 3 --events 0", 1), "nothing is proved: a property could not");
+    let find = "find --requests 2 --events 0";
+    assert_eq!(result("store", &code.replace("erase", "delete"), find, 1)["outcome"], "held");
+    assert_says(&result("store", code, find, 1), "nothing is proved: a property could not");
 }
 
 #[test]

@@ -18,9 +18,10 @@ const PAXOS: &str = include_str!("../../src/plugin/protocols/paxos.js");
 const TIMING: &str = "timing: { driftPercent: 10 },";
 const SHORT: &str = "--states 500 --moves 5000 --events 3000";
 
-/// The code without `starts` and `workload`, which are its last fields.
+/// The code without `starts` and `workload`, which are its last fields. One that can stall still says so.
 fn bare(code: &str) -> String {
-    format!("{}}};", code.split_once("  starts:").expect("it has start states").0)
+    let workload = if code.contains("endsWithProof: false") { "workload: { endsWithProof: false }" } else { "" };
+    format!("{}{workload}}};", code.split_once("  starts:").expect("it has start states").0)
 }
 
 fn planted(code: &str, rule: &str) -> String {

@@ -77,7 +77,9 @@ fn a_plug_in_without_conditions_gets_defaults() {
         &tutorial("js"),
         &[("s.waiting.length > 0) return ctx.reply", "s.waiting) return ctx.reply"), ("  proof,\n", "")],
     );
-    assert_undecided("mirror", &refusing, "no write succeeded");
+    assert_says(&result("mirror", &refusing, FIND, 0), "No node serves “write");
+    let declared = edited(&refusing, &[("name: 'mirror',", "name: 'mirror', workload: { mayRefuse: ['write'] },")]);
+    assert_undecided("mirror", &declared, "no write succeeded");
 }
 
 #[test]

@@ -90,7 +90,7 @@ fn it_finds_a_backoff_that_each_new_view_resets() {
 #[test]
 fn it_finds_a_deadline_that_ignores_the_size_of_the_cluster() {
     let code = copy_of("2pc", &[("Math.max(6000, 2 * (nodes.length + 3) * params.timeout)", "6000")]);
-    assert_finds("recovery-size", &code, "--seed 263", "Its deadline has passed");
+    assert_finds("recovery-size", &code, "--seed 113", "Its deadline has passed");
 }
 
 #[test]
@@ -206,9 +206,9 @@ fn competing_paxos_proposers_back_off_until_a_whole_ballot_fits() {
         "paxos",
         &[SEEDS_SIZES, ("if (ballot < round?.ballot && ctx.rules.back_off) waitLonger(ctx, round);", "")],
     );
-    let args = words("sweep --faults recovery --protocol copy --transport direct --seed 697");
+    let args = words("sweep --faults recovery --protocol copy --transport direct --seed 1383");
     assert_status(&with_plugin("recovery-reject", copy_of("paxos", &[SEEDS_SIZES]), &args, ""), 0);
-    assert_finds("recovery-reject", &deaf, "--seed 697", "Its deadline has passed");
+    assert_finds("recovery-reject", &deaf, "--seed 1383", "Its deadline has passed");
     for script in
         [include_str!("../data/searches/paxos-duel-3553.txt"), include_str!("../data/searches/paxos-duel-6030.txt")]
     {

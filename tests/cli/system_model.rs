@@ -76,10 +76,14 @@ fn declaration(seed: u64) -> Declaration {
         json["parts"] =
             json!({ "boss": { "count": 1, "excludedFaults": ["crash"] }, "worker": { "requests": ["send"] } });
     }
+    let has_unique_values = below(2) == 0;
+    if has_unique_values {
+        json["workload"]["values"] = json!("unique");
+    }
     let invariants = [
         ("few_lost_disks", true),
         ("declared_size", true),
-        ("new_values", true),
+        ("new_values", has_unique_values),
         ("no_crash", excludes("crash") && lost_disks == 0),
         ("no_restart", excludes("restart")),
         ("no_force", excludes("force")),
@@ -127,7 +131,7 @@ fn no_strategy_leaves_a_random_declaration() {
         assert_lacks(&scripts, &declared);
         // The invariants that may be violated are left out, so that any failure is one too many.
         let others = ["no_crash", "no_restart", "no_force", "no_duplicate", "no_reorder", "no_lost_disk"];
-        let others = others.into_iter().chain(["no_overtake", "first_stays_up", "first_is_not_asked"]);
+        let others = others.into_iter().chain(["no_overtake", "first_stays_up", "first_is_not_asked", "new_values"]);
         let mut json = declared.json.clone();
         json["workload"]["excludedProperties"] = others.filter(|id| !declared.invariants.contains(id)).collect();
         let swarm = out(&command("declared", &spy(&json), "swarm --protocol spy --transport direct --seeds 4"));
@@ -267,6 +271,7 @@ fn lease(trust_ms: u32) -> String {
     plugin(&format!(
         "timing: {{ driftPercent: 10, clock: true }},
          parts: {{ server: {{ count: 1, excludedFaults: ['crash'] }}, client: {{ count: 2, requests: ['use'] }} }},
+         workload: {{ mayBlock: ['use'] }},
          init: () => ({{ until: 0, epoch: 0, used: 0 }}),
          requests: {{ use(ctx, s) {{
            if (ctx.now < s.until) s.used = s.epoch;
@@ -352,8 +357,8 @@ fn walks_use_more_than_three_values() {
 #[test]
 #[ignore = "slow: searches"]
 fn a_proof_names_its_cluster_and_the_faults_that_it_leaves_out() {
-    let counter =
-        "requests: { go(ctx, s) { s.gone = true; } }, workload: { nodes: [4, 5], excludedFaults: ['pause'] },";
+    let counter = "requests: { go(ctx, s, _, request) { s.gone = true; ctx.reply(request); } },
+        workload: { nodes: [4, 5], excludedFaults: ['pause'] },";
     let invariant = "invariants: { fine: () => true },";
     let proved = find("headline", &plugin(&format!("{counter}{invariant}")), QUICK);
     let words = proved["message"].as_str().unwrap();

@@ -136,7 +136,7 @@ fn a_saved_run_fails_on_any_invariant() {
 fn only_properties_that_held_pass() {
     for (code, status, outcome, text) in [
         (STARTER.to_owned(), 0, "held", "one_leader held"),
-        (toy("", "s.n++", ""), 1, "undecided", "There is no property"),
+        (toy("", "s.n++", "workload: { mayBlock: ['poke'] },"), 1, "undecided", "There is no property"),
         (STARTER.replace("< ctx.majority", "< 99"), 1, "undecided", "some node leads"),
         (STARTER.replace("s.voters.push", "s.votes.push"), 2, "violated", "TypeError"),
         (include_str!("../data/planted/outcomes/sour.js").to_owned(), 1, "violated", "proof-1.txt"),

@@ -44,7 +44,7 @@ fn walks_in_place_agree_with_the_simulator_step_by_step() {
         assert_agrees(&read(file), protocol, "");
     }
     for excluded in ["'crash', 'force'", "'restart', 'duplicate'"] {
-        let declared = format!("DECLARED = {{ workload: {{ excludedFaults: [{excluded}] }} }}");
+        let declared = format!("DECLARED = {{ workload: {{ values: 'unique', excludedFaults: [{excluded}] }} }}");
         assert_agrees(&read("spy.js").replace("DECLARED = {}", &declared), "spy", "--property new_values");
     }
     let ordered = "DECLARED = { links: 'ordered', workload: { excludedFaults: ['drop', 'crash'] } }";
