@@ -13,32 +13,29 @@ export function grouped(whole) {
 }
 
 /**
- * Formats a virtual time: "4.12 s", "2 min 03.5 s", "1 h 15 min".
+ * Formats a virtual time: "4.12 s", "2 min 03.5 s", "1 h 15 min 00.0 s".
  * @param {number} timeMs
  */
 export function clock(timeMs) {
   const seconds = timeMs / 1000;
   // Half a hundredth is rounded up, as in the engine's sentences. `toFixed` would round the nearest float.
   if (seconds < 60) return `${(Math.round(timeMs / 10) / 100).toFixed(2)} s`;
-  if (seconds >= HOUR_S) {
-    const hours = Math.floor(seconds / HOUR_S);
-    const rest = Math.floor((seconds - hours * HOUR_S) / 60);
-    return rest === 0 ? `${grouped(hours)} h` : `${grouped(hours)} h ${rest} min`;
-  }
   const minutes = Math.floor(seconds / 60);
-  const rest = (Math.floor((seconds - minutes * 60) * 10) / 10).toFixed(1).padStart(4, '0');
-  return `${minutes} min ${rest} s`;
+  const rest = (Math.floor((timeMs % 60_000) / 100) / 10).toFixed(1).padStart(4, '0');
+  if (seconds < HOUR_S) return `${minutes} min ${rest} s`;
+  return `${grouped(Math.floor(minutes / 60))} h ${String(minutes % 60).padStart(2, '0')} min ${rest} s`;
 }
 
 /**
- * Formats a countdown: "0.42 s", "12 s", "9 min 59 s", "10 min".
+ * Formats a countdown: "0.42 s", "12 s", "9 min 59 s", "10 min", "1 h 15 min".
  * @param {number} leftMs
  */
 export function left(leftMs) {
   const seconds = Math.max(0, leftMs) / 1000;
   const whole = Math.round(seconds);
-  if (whole >= HOUR_S) return clock(whole * 1000);
-  if (whole >= 60) return `${Math.floor(whole / 60)} min${whole % 60 === 0 ? '' : ` ${whole % 60} s`}`;
+  const minutes = Math.floor((whole % HOUR_S) / 60);
+  if (whole >= HOUR_S) return `${grouped(Math.floor(whole / HOUR_S))} h${minutes === 0 ? '' : ` ${minutes} min`}`;
+  if (whole >= 60) return `${minutes} min${whole % 60 === 0 ? '' : ` ${whole % 60} s`}`;
   return seconds < 10 ? `${seconds.toFixed(2)} s` : `${seconds.toFixed(0)} s`;
 }
 

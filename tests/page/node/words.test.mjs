@@ -13,8 +13,8 @@ test('times are formatted as on a clock', () => {
   assert.equal(clock(59_990), '59.99 s');
   assert.equal(clock(60_000), '1 min 00.0 s');
   assert.equal(clock(123_450), '2 min 03.4 s');
-  assert.equal(clock(4_500_000), '1 h 15 min');
-  assert.equal(clock(270_000_000), '75 h');
+  assert.equal(clock(4_500_000), '1 h 15 min 00.0 s');
+  assert.equal(clock(7_205_300), '2 h 00 min 05.3 s');
 });
 
 test('a countdown has no more digits than it needs', () => {

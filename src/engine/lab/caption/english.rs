@@ -236,10 +236,13 @@ fn changed(Change { column, was, now, .. }: &Change) -> String {
     }
 }
 
-/// A time as the page's clock shows it: "4.12 s", "2 min 03.5 s".
+/// A time as the page's clock shows it: "4.12 s", "2 min 03.5 s", "1 h 15 min 00.0 s".
 pub(crate) fn clock(time_ms: u64) -> String {
-    match time_ms {
-        0..60_000 => format!("{}.{:02} s", (time_ms + 5) / 1_000, (time_ms + 5) % 1_000 / 10),
-        _ => format!("{} min {:02}.{} s", time_ms / 60_000, time_ms % 60_000 / 1_000, time_ms % 1_000 / 100),
+    let minutes = time_ms / 60_000;
+    let seconds = format!("{:02}.{} s", time_ms % 60_000 / 1_000, time_ms % 1_000 / 100);
+    match minutes {
+        0 => format!("{}.{:02} s", (time_ms + 5) / 1_000, (time_ms + 5) % 1_000 / 10),
+        1..60 => format!("{minutes} min {seconds}"),
+        _ => format!("{} h {:02} min {seconds}", minutes / 60, minutes % 60),
     }
 }
