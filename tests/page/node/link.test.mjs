@@ -136,3 +136,16 @@ test('a link of more than 200,000 characters is rejected', async () => {
   assert.deepEqual(await readLink(longest), DAMAGED);
   assert.deepEqual(await readLink(`${longest}A`), { error: 'This link is too long to be valid.' });
 });
+
+test('a link survives Markdown, which cuts off a final underscore', async () => {
+  const runs = Array.from({ length: 1500 }, (_, frame) => ({ ...kept, frame, seen: { ...kept.seen, frames: 2000 } }));
+  const links = await Promise.all(runs.map(async (run) => ({ run, link: await writeLink(run) })));
+  assert.ok(!links.some(({ link }) => link.endsWith('_')));
+  const endangered = links.filter(({ link }) => link.endsWith('_A') && (link.length - '#v2.'.length) % 4 === 1);
+  assert.ok(endangered.length > 0);
+  for (const { run, link } of endangered) {
+    assert.deepEqual(await readLink(link), { kept: run });
+    // As an earlier version wrote it, and Markdown has cut it.
+    assert.deepEqual(await readLink(link.replace(/_+A$/, '')), { kept: run });
+  }
+});

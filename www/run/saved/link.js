@@ -44,6 +44,8 @@ const PREFIX = /^v(\d*)(?:\.|$)/;
 /** Limits on the length of a fragment and on its decompressed size. */
 const CHARS_MAX = 200_000;
 const BYTES_MAX = 2_000_000;
+/** Links of earlier versions can end in `_`, which Markdown cuts off. The checksum tells whether that is what is missing. */
+const LOST_BYTES_MAX = 3;
 
 const TOO_LONG = 'This run is too long for a link. Download it and share the file.';
 const INCOMPLETE = 'This link is incomplete. Copy all of it.';
@@ -63,7 +65,8 @@ export async function writeLink(kept) {
   view.setUint32(0, packed.length);
   view.setUint32(4, crc32(packed));
   whole.set(packed, 8);
-  const fragment = `v${formatOf(kept)}.${toBase64Url(whole)}`;
+  // Markdown leaves a final `_` out of a link. A lone further character holds no byte, so every reader ignores it.
+  const fragment = `v${formatOf(kept)}.${toBase64Url(whole).replace(/_$/, '_A')}`;
   if (fragment.length > CHARS_MAX) throw new Error(TOO_LONG);
   return `#${fragment}`;
 }
@@ -92,6 +95,8 @@ export async function readLink(fragment) {
   const packed = whole.subarray(8);
   const wanted = view.getUint32(0);
   if (packed.length < wanted) {
+    const repaired = wanted - packed.length <= LOST_BYTES_MAX ? await readLink(`${text}_`) : null;
+    if (repaired && 'kept' in repaired) return repaired;
     return {
       error: `This link is incomplete: ${packed.length} of its ${wanted} bytes are here. Copy all of it.`,
     };
