@@ -9,7 +9,7 @@ import { note } from './view-state.js';
 import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/play/playback.js';
 import { stopsOf, withinStops } from '../run/play/stops.js';
-import { nextSpeed } from '../text/format.js';
+import { left, nextSpeed } from '../text/format.js';
 import { show } from '../view/dom.js';
 
 /** @import { Needs } from './needs.js' */
@@ -17,7 +17,7 @@ import { show } from '../view/dom.js';
 /** @typedef {{[Name in PageCommand['do']]: (command: Extract<PageCommand, {do: Name}>) => unknown}} Handlers */
 
 /** The cards wait for at most so many steps, which every built-in scenario fits. A longer script goes on when asked. */
-const RECORDED_MAX = 25_000;
+const RECORDED_MAX = 50_000;
 
 /**
  * @param {Needs<'host' | 'root' | 'signal' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'player' | 'walk' |
@@ -30,7 +30,7 @@ export function createCommands(needs) {
     needs;
   /** @type {Handlers} */
   const handlers = {
-    ...seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing }),
+    ...seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing, send }),
     ...stepping({ lab, exclusive, shown, layout, playback, player, walk, menus, send }),
     ...playing({ shown, playback, player }),
     ...branching({ host, lab, exclusive, shown, actions }),
@@ -102,6 +102,8 @@ function stepping({ lab, exclusive, shown, layout, playback, player, walk, menus
     if (frame !== undefined) return walk.seek(frame);
     const isOver = shown.recorded.has(status.branch) && !shown.hasActions && !shown.series?.canGoOn;
     if (by < 0 || shown.series?.isPending || isOver || stopsOf(shown, status).length > 0) return;
+    if (shown.recorded.has(status.branch) && playback.ranMs() < (lab.setup.endMs ?? 0))
+      return walk.runToTable(Math.max(from, tables().at(-1) ?? 0));
     await walk.seek(status.frames);
     await walk.step(1, 'key');
   };
@@ -141,15 +143,19 @@ function stepping({ lab, exclusive, shown, layout, playback, player, walk, menus
   });
 }
 
-/** @param {Needs<'host' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'walk' | 'drawing'>} needs */
-function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing }) {
+/** @param {Needs<'host' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'walk' | 'drawing' | 'send'>} needs */
+function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing, send }) {
   /** Where the explanation is below the view, scrolls to one of them. An embed has room for both without its picture. */
   const reveal = (/** @type {HTMLElement} */ part) => {
     if (shown.controls !== 'full') layout.main.scrollTop = layout.side.offsetHeight;
     else if (!shown.isWide && (shown.isGuided || part === layout.main)) part.scrollIntoView({ block: 'start' });
   };
   return /** @satisfies {Partial<Handlers>} */ ({
-    seek: ({ frame, branch }) => walk.seek(frame, branch),
+    seek: async ({ frame, branch, isEnd }) => {
+      await walk.seek(frame, branch);
+      // The end of a real-time cluster's branch has moved on since it was drawn.
+      if (isEnd && branch === 0 && lab.realTime?.isRunning) send({ do: 'real-time', what: 'present' });
+    },
     'seek-time': ({ timeMs, frame, isFinal }) => {
       drawing.sliderMoved(!isFinal);
       return frame === undefined ? walk.seekTime(timeMs, isFinal) : walk.seek(frame);
@@ -164,11 +170,16 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing 
       exclusive(async () => {
         if (untilMs) return lab.advance({ untilMs, eventsMax: Infinity, returns: true });
         const { branch } = lab.status();
+        // Each drawing asks, until the recording has begun.
+        if (shown.recorded.has(branch)) return lab.status();
         shown.recorded.add(branch);
-        const after = await lab.advance({ untilMs: lab.setup.endMs ?? 0, eventsMax: RECORDED_MAX, returns: true });
+        const endMs = lab.setup.endMs ?? 0;
+        const after = await lab.advance({ untilMs: endMs, eventsMax: RECORDED_MAX, returns: true });
         // The host's script may have moved in the run meanwhile, which cancels the recording.
         if (after.isCancelled) shown.recorded.delete(branch);
         else if (after.frames < RECORDED_MAX) playback.finished();
+        else
+          note(shown, `This run goes on until ${left(endMs)}. At the last table, Forward plays it up to the next one.`);
         return after;
       }),
     mark: ({ by }) => walk.toMark(by),

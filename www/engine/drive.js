@@ -7,6 +7,8 @@ import { guarded } from './error.js';
 
 /** How long the main thread works before yielding. */
 const WORK_MS = 8;
+/** A slice that reads frames is longer, because it ends by seeking back. */
+const READ_MS = 30;
 
 /** @typedef {InstanceType<import('./cores.js').LoadedCore['glue']['Core']>} Core */
 
@@ -153,6 +155,32 @@ export async function runJob(drive, begin, isWanted = () => true) {
       return null;
     }
   }
+}
+
+/**
+ * Reads frames of the shown branch without their drawings, in time slices. Between those, the position is unchanged.
+ * @template T
+ * @param {Drive} drive
+ * @param {readonly number[]} frames - in ascending order, which is the quickest
+ * @param {(frame: import('./messages.js').Frame) => T} read
+ */
+export async function mapFrames(drive, frames, read) {
+  const { core } = drive;
+  const { branch } = core.status();
+  /** @type {T[]} */
+  const results = [];
+  while (results.length < frames.length && !drive.isDisposed) {
+    const here = core.status();
+    const endAt = performance.now() + READ_MS;
+    do {
+      guarded(() => core.seek(frames[results.length] ?? 0, branch));
+      results.push(read(core.frame()));
+    } while (results.length < frames.length && performance.now() < endAt);
+    core.seek(here.frame, here.branch);
+    await nextTask();
+  }
+  if (drive.isDisposed) throw new Error('This run has ended.');
+  return results;
 }
 
 /**

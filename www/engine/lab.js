@@ -22,6 +22,7 @@ import {
   dispose,
   eventsFor,
   inTurn,
+  mapFrames,
   returnToOrigin,
   runJob,
   rest,
@@ -369,7 +370,7 @@ function queries(core) {
  * @param {Drive} drive
  * @param {number | null} endMs - the scenario's end time
  * @returns {Pick<Lab, 'seek' | 'act' | 'advance' | 'watch' | 'search' | 'clients' | 'finish' | 'strike' | 'rename' |
- *   'compare' | 'chain'>}
+ *   'compare' | 'chain' | 'mapFrames'>}
  */
 function actions(drive, endMs) {
   const { core } = drive;
@@ -396,6 +397,7 @@ function actions(drive, endMs) {
       });
     },
     watch: (words) => guarded(() => core.watch(words ?? undefined)),
+    mapFrames: (frames, read) => inTurn(drive, () => mapFrames(drive, frames, read)),
     async clients() {
       return (await inTurn(drive, () => runJob(drive, () => core.clients()))) ?? [];
     },

@@ -150,6 +150,8 @@
  * @property {(words: string) => Promise<Hit[]>} search - the frames of the branch that match a query: script
  *   conditions or narration text, combined with `and` and `or`
  * @property {() => Promise<Status>} finish - runs to the end of the scenario and evaluates the verdict
+ * @property {<T>(frames: readonly number[], read: (frame: Frame) => T) => Promise<T[]>} mapFrames - reads many frames
+ *   of the shown branch, without their drawings and without blocking the page
  * @property {(frame: number) => Promise<Status>} strike - replays the run without the action that produced a frame,
  *   and switches to the new branch; another operation cancels it
  * @property {(branch: number, name: string) => Status} rename

@@ -26,16 +26,18 @@ export function cellsOf(setup, frame, columns) {
 /** A spreadsheet evaluates a cell that starts like this, unless it is a plain number. */
 const FORMULA = /^(?!-\d+(?:\.\d+)?$)\s*[=+\-@＝＋－＠]/;
 
-/**
- * RFC 4180, with a byte order mark so that Excel reads UTF-8. An apostrophe keeps a formula from being evaluated.
- * @param {string[][]} rows
- */
+/** RFC 4180, with a byte order mark so that Excel reads UTF-8. @param {string[][]} rows */
 export function toCsv(rows) {
+  return `\uFEFF${rows.map(csvLine).join('')}`;
+}
+
+/** One row with its line end. An apostrophe keeps a formula from being evaluated. @param {string[]} row */
+export function csvLine(row) {
   const cell = (/** @type {string} */ value) => {
     const text = FORMULA.test(value) ? `'${value}` : value;
     return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
   };
-  return `\uFEFF${rows.map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
+  return `${row.map(cell).join(',')}\r\n`;
 }
 
 /** For HTML and XML; the latter has no way to write control characters. @param {string} text */

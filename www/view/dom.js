@@ -3,7 +3,7 @@
  */
 
 /**
- * @typedef {{do: 'seek', frame: number, branch?: number}
+ * @typedef {{do: 'seek', frame: number, branch?: number, isEnd?: boolean}
  *   | {do: 'seek-time', timeMs: number, frame?: number, isFinal: boolean}
  *   | {do: 'since', frame: number}
  *   | {do: 'seek-share', share: number}

@@ -68,6 +68,8 @@ eachBrowser('clicks on home become a story in the author’s words', async ({ op
   assert.ok(frames.length >= 3, script);
   const crash = /^table .*\n(when +crash [A-E])$/m;
   assert.match(script, crash);
+  assert.match(script, /^columns +role term log$/m);
+  assert.match(script, /^show +RequestVoteResponse [A-E] -> [A-E]$/m);
   await assertAccessible(page, '.embed');
 
   await write(page, script.replace(crash, 'table T\nwhen role A is leadr'));

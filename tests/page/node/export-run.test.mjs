@@ -39,13 +39,13 @@ function readShiViz(file) {
 }
 
 /** @param {import('../../../www/engine/messages.js').Lab} lab */
-function checkTextExports(lab) {
-  readShiViz(shiVizOf(lab).text);
-  const [heads = [], ...rows] = readCsv(csvOf(lab));
+async function checkTextExports(lab) {
+  readShiViz((await shiVizOf(lab)).text);
+  const [heads = [], ...rows] = readCsv(await csvOf(lab));
   assert.equal(new Set(heads).size, lab.setup.columns.length + 5, 'the headings are distinct');
   assert.ok(rows.length > 0 && rows.every((row) => row.length === heads.length));
   for (const cell of rows.flat()) assert.doesNotMatch(cell, /^([=+@]|-\D)/);
-  const nodes = jsonLinesOf(lab)
+  const nodes = (await jsonLinesOf(lab))
     .trimEnd()
     .split('\n')
     .flatMap((line) => Object.values(JSON.parse(line).nodes));
@@ -64,7 +64,7 @@ for (const { id, text } of [...kinds.values(), ...own]) {
   test(`the exports of ${id} can be read`, async () => {
     const lab = await openLab(text, { seed: '1' });
     await lab.advance({ untilMs: lab.setup.endMs ?? 20_000, eventsMax: id.endsWith('.txt') ? 500 : FRAMES });
-    checkTextExports(lab);
+    await checkTextExports(lab);
     // The page cannot export these as ITF; tests/cli/traces.rs covers the command line’s export.
     if (lab.setup.transport === 'sockets') return;
     const { frames } = lab.status();
@@ -73,7 +73,7 @@ for (const { id, text } of [...kinds.values(), ...own]) {
     const names = (/** @type {typeof lab} */ one) => one.frame().rows.map(({ name }) => name);
     for (const name of names(lab)) assert.ok(names(trace).includes(name), name);
     assert.equal(trace.frame().sentence.replace(/\.+$/, ''), lab.story(frames, 1)[0]?.sentence.replace(/\.+$/, ''));
-    checkTextExports(trace);
+    await checkTextExports(trace);
   });
 }
 
@@ -81,12 +81,12 @@ for (const name of ['raft-election.ndjson', 'cases/itf-formula.itf.json', 'cases
   test(`the exports of the trace ${name} can be read`, async () => {
     const lab = await openLab(sample(name));
     lab.seek(lab.status().frames);
-    checkTextExports(lab);
+    await checkTextExports(lab);
   });
 }
 
 test('every row of a trace that changes has an event, under a host name that ShiViz accepts', async () => {
-  const hostsOf = async (/** @type {string} */ text) => readShiViz(shiVizOf(await openLab(text)).text);
+  const hostsOf = async (/** @type {string} */ text) => readShiViz((await shiVizOf(await openLab(text))).text);
   assert.deepEqual(await hostsOf(sample('cases/itf-two-change.itf.json')), ['a', 'b', 'a', 'b']);
   const blanks = sample('cases/itf-names-with-blanks.itf.json');
   assert.deepEqual(await hostsOf(blanks), ['node_1', 'node_2']);
@@ -96,13 +96,13 @@ test('every row of a trace that changes has an event, under a host name that Shi
 });
 
 test('the CSV of a trace has its first state, whole cells and no times', async () => {
-  const rows = readCsv(csvOf(await openLab(sample('cases/itf-formula.itf.json')))).slice(1);
+  const rows = readCsv(await csvOf(await openLab(sample('cases/itf-formula.itf.json')))).slice(1);
   assert.deepEqual(
     rows.map((row) => [row[1], row[5]]),
     ["'=1+1", '<b>x</b> *y*', "'@SUM(1,2)", 'one\ntwo'].map((cell) => ['', cell]),
   );
   const long = sample('cases/itf-long-cell.itf.json');
-  const cell = readCsv(csvOf(await openLab(long))).at(-1)?.[5];
+  const cell = readCsv(await csvOf(await openLab(long))).at(-1)?.[5];
   assert.equal(cell?.replaceAll('\u00a0', ' '), JSON.parse(long).states[1].log.join(' '));
 });
 

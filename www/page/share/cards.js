@@ -8,6 +8,7 @@ import { describeCard } from '../../element/cards/card-plan.js';
 import { nameOf } from '../../element/scene.js';
 import { recordStops } from '../../run/play/stops.js';
 import { appended, tablesToEnd } from '../../run/time/tables.js';
+import { cardColumns } from '../../view/parts/card-columns.js';
 import { inOrder } from '../../view/parts/column-plan.js';
 import { failingNode } from '../../view/parts/failing.js';
 import { connectionsOf, throughHubs } from '../../view/picture/ground.js';
@@ -62,6 +63,24 @@ export async function figureOfMoment(element, columns) {
       ? tableCard(scene, shown.series, index)
       : tableCard({ ...scene, shown: { ...shown, named } }, { tables: [{ frame, since }], mainCount: 0 }, 0);
   return { title: titleOf(scene), cards: [card], notes: [] };
+}
+
+/**
+ * The ids of the columns that all cards have by the choice of the page, the author or the reader. It is empty if each card
+ * has its own.
+ * @param {Scene} scene
+ */
+export function chosenColumns({ lab: { setup }, shown: { home, named, columnChoice: choice } }) {
+  if (!home && named.length === 0 && choice.size === 0) return [];
+  const fixed = home ? Object.keys(home.tables) : setup.appearance.tableColumns;
+  const ranks = cardColumns(setup, [], { ranked: [], required: 0, fixed, named, choice });
+  const shown = inOrder(
+    setup,
+    { columns: named, isNamed: named.length > 0 },
+    [...ranks.keys()].map((index) => ({ index })),
+  );
+  // A script cannot name a computed column.
+  return shown.flatMap(({ index }) => setup.columns[index] ?? []).flatMap(({ id, place }) => (place < 0 ? [] : id));
 }
 
 /** What the element shows now. @param {ConsensusLab} element @returns {Promise<Scene>} */

@@ -24,6 +24,7 @@ import { h, setAttribute, setText } from '../../view/dom.js';
  * @property {import('../../engine/messages.js').Lab} lab
  * @property {string} tab - the shown view
  * @property {import('../../element/cards/table-series.js').Series | undefined} series - its tables, if it has cards
+ * @property {string[]} columns - the ids of those that all its cards have; empty if each has its own
  * @property {Omit<Embedded, keyof Figure | 'sentence'>} run
  * @property {(lab: Offer['lab'], frame: number) => Promise<Figure>} figureOf
  * @property {(element: import('../../element.js').ConsensusLab) => Promise<Offer['lab']>} recordAhead
@@ -105,15 +106,25 @@ function stepsOf({ 'Opens at': start, 'Only these steps': chosen }, status) {
   return { frame: frames[0] ?? Number(start.value), frames: frames.join() };
 }
 
-/** @param {string} source - the address of element.js */
+/** Says where the snippet goes live, which depends on this server's CORS header. @param {string} source - the address of element.js */
 function hostingNote(source) {
+  const reach = h('span');
+  fetch(source, { method: 'HEAD' })
+    .then(({ headers }) => headers.get('access-control-allow-origin') === '*')
+    .catch(() => false)
+    .then((isOpen) => {
+      const closed = `This server allows no cross-origin requests, so it goes live only in pages of ${location.origin}. `;
+      setText(reach, isOpen ? '' : closed);
+    });
   return h(
     'p',
     { class: 'embed-hosting' },
     'The snippet loads the lab from ',
     h('code', { text: new URL('.', source).href }),
-    '. On another site that only works if this server allows cross-origin requests (CORS). Otherwise, host a copy of ',
-    'that whole folder (the npm package consensus-lab) on your site, and point the script’s src at its element.js. ',
+    '. ',
+    reach,
+    'To host it yourself, copy that whole folder (the npm package consensus-lab) to your site, and point the script’s ',
+    'src at its element.js. ',
     h('a', { href: new URL('handbook/embedding.html', source).href, target: '_blank', text: 'Embedding guide' }),
   );
 }

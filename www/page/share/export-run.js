@@ -3,8 +3,9 @@
  */
 
 import { showsTrace } from '../../element/scene.js';
+import { nextTask } from '../../engine/drive.js';
 import { toJsonLines, toMermaid, toShiViz } from '../../text/exports.js';
-import { toCsv } from '../../text/tables.js';
+import { csvLine, toCsv } from '../../text/tables.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** A file that covers the frames `from` to `to`. @typedef {{text: string, from: number, to: number}} Excerpt */
@@ -15,49 +16,54 @@ export const DIAGRAM = { frames: 40, messages: 160 };
 const LOG = { frames: 2_000, messages: 1_000 };
 /** The most story lines that the lab returns per call. */
 const PAGE_LINES = 1_000;
+/** So many key moments are read in one task. */
+const PAGE_MOMENTS = 100;
 
 /** All key moments of the shown branch. @param {Lab} lab */
-export function keyMomentsOf(lab) {
+export async function keyMomentsOf(lab) {
   /** @type {import('../../engine/messages.js').Moment[]} */
   const moments = [];
   const { keys } = lab.status();
   while (moments.length < keys) {
-    const more = lab.overTime(moments.length, keys - moments.length);
+    const more = lab.overTime(moments.length, Math.min(PAGE_MOMENTS, keys - moments.length));
     if (more.length === 0) break;
     moments.push(...more);
+    await nextTask();
   }
   return moments;
 }
 
-/** The table at each key moment. A trace has no times, and its first state is part of its data. @param {Lab} lab */
-function tablesOf(lab) {
+/**
+ * Joins a text for the table at each key moment. A trace has no times, and its first state is part of its data.
+ * @param {Lab} lab
+ * @param {(table: Parameters<typeof toJsonLines>[0][number]) => string} write
+ */
+async function writeTables(lab, write) {
   const isTrace = showsTrace(lab);
-  const frames = keyMomentsOf(lab).map(({ frame }) => frame);
-  return (isTrace ? [0, ...frames] : frames).map((frame) => {
-    const { timeMs, sentence, rows } = lab.frame({ frame });
-    return { frame, timeMs: isTrace ? null : timeMs, sentence, rows };
-  });
+  const keys = lab.marks(0).slice(0, lab.status().keys);
+  const frames = [...(isTrace ? [0] : []), ...keys.map(({ frame }) => frame)];
+  const texts = await lab.mapFrames(frames, ({ frame, timeMs, sentence, rows }) =>
+    write({ frame, timeMs: isTrace ? null : timeMs, sentence, rows }),
+  );
+  return texts.join('');
 }
 
 /** One row per node and key moment. @param {Lab} lab */
-export function csvOf(lab) {
-  const rows = tablesOf(lab).flatMap(({ frame, timeMs, sentence, rows }) =>
-    rows.map(({ name, status, cells }) => [
-      `${frame}`,
-      `${timeMs ?? ''}`,
-      sentence,
-      name,
-      status,
-      ...cells.map(({ text }) => text),
-    ]),
-  );
-  const heads = ['frame', 'time_ms', 'what happened', 'node', 'status', ...columnNamesOf(lab)];
-  return toCsv([heads, ...rows]);
+export async function csvOf(lab) {
+  const heads = toCsv([['frame', 'time_ms', 'what happened', 'node', 'status', ...columnNamesOf(lab)]]);
+  const lines = await writeTables(lab, ({ frame, timeMs, sentence, rows }) => {
+    const start = [`${frame}`, `${timeMs ?? ''}`, sentence];
+    return rows
+      .map(({ name, status, cells }) => csvLine([...start, name, status, ...cells.map(({ text }) => text)]))
+      .join('');
+  });
+  return heads + lines;
 }
 
 /** @param {Lab} lab */
 export function jsonLinesOf(lab) {
-  return toJsonLines(tablesOf(lab), columnNamesOf(lab));
+  const columns = columnNamesOf(lab);
+  return writeTables(lab, (table) => toJsonLines([table], columns));
 }
 
 /** The columns' ids, numbered where one is taken: a protocol and its transport may share an id. @param {Lab} lab */
@@ -75,13 +81,13 @@ function columnNamesOf(lab) {
  * Exports the run up to the current frame, as far back as all messages are known. A trace without messages is exported
  * whole.
  * @param {Lab} lab
- * @returns {Excerpt}
+ * @returns {Promise<Excerpt>}
  */
-export function shiVizOf(lab) {
+export async function shiVizOf(lab) {
   const { frame, rows } = lab.frame();
   if (showsTrace(lab) && lab.setup.kinds.length === 0) {
     // Such a trace does not record which node acted, so every changed row gets an event.
-    const events = keyMomentsOf(lab).flatMap(({ frame, sentence, cells }) =>
+    const events = (await keyMomentsOf(lab)).flatMap(({ frame, sentence, cells }) =>
       cells.map(({ node }) => ({ frame, node, sentence })),
     );
     return { text: toShiViz(events, [], rows), from: 1, to: lab.status().frames };

@@ -12,7 +12,7 @@ import { toSlides } from '../../text/slides.js';
 import { cellsOf } from '../../text/tables.js';
 import { fetchCss } from '../../view/css.js';
 import { h } from '../../view/dom.js';
-import { figureOfMoment, figureOfRun, sceneOf } from './cards.js';
+import { chosenColumns, figureOfMoment, figureOfRun, sceneOf } from './cards.js';
 import { openEmbed, openMissionEmbed } from './embed.js';
 import { DIAGRAM, csvOf, jsonLinesOf, keyMomentsOf, mermaidOf, shiVizOf } from './export-run.js';
 import { fillSlides } from './slides.js';
@@ -22,9 +22,12 @@ const AHEAD_MAX = 300;
 
 /** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** @typedef {import('./export-run.js').Excerpt} Excerpt */
 /** @typedef {import('../../run/saved/journal.js').JournalledLab} JournalledLab */
 
 const PICTURE_MESSAGES = 80;
+/** Of a title, in a file's name. */
+const NAME_CHARS_MAX = 60;
 
 /**
  * @typedef {object} Page
@@ -150,11 +153,13 @@ async function embed({ shown, scenario, copy }) {
     const fingerprint = /** @type {JournalledLab} */ (from).fingerprints.at(frame.branch, frame.frame);
     return { frame: at, table, link: address ? await link() : await linkAt(await link(), { frame: at, fingerprint }) };
   };
-  const { tab, series } = (await sceneOf(element)).shown;
+  const scene = await sceneOf(element);
+  const { tab, series } = scene.shown;
   await openEmbed({
     lab,
     tab,
     series: (tab === 'over-time' && series) || undefined,
+    columns: chosenColumns(scene),
     run,
     figureOf,
     cardsOf: (preview) => html(preview, figureOfRun),
@@ -175,7 +180,7 @@ const cards = (choose) => async (element, address) => {
 /** The key moments as sentences, one per line. @param {ConsensusLab} element */
 async function sentences(element) {
   const lab = await element.ready;
-  const lines = keyMomentsOf(lab).map(({ timeMs, sentence }) => `${clockOf(lab)(timeMs)}: ${sentence}\n`);
+  const lines = (await keyMomentsOf(lab)).map(({ timeMs, sentence }) => `${clockOf(lab)(timeMs)}: ${sentence}\n`);
   return `${lab.setup.title}\n\n${lines.join('')}`;
 }
 
@@ -265,22 +270,19 @@ function save(name, blob) {
 
 /** A file name derived from the run's title and frame. @param {ConsensusLab} element @param {string} ending */
 function fileName(element, ending) {
-  const title = (element.lab?.setup.title ?? 'run')
-    .normalize('NFD')
-    .replace(/[^\w]+/g, '-')
-    .toLowerCase();
-  return `${title.replace(/^-|-$/g, '').slice(0, 60)}-${element.frame}.${ending}`;
+  const words = (element.lab?.setup.title ?? '').toLowerCase().match(/[\p{L}\p{M}\p{N}_]+/gu) ?? ['run'];
+  return `${[...words.join('-')].slice(0, NAME_CHARS_MAX).join('')}-${element.frame}.${ending}`;
 }
 
 /**
  * Saves a file that may cover only part of the run, and says so if it does.
  * @param {Page} page
  * @param {string} ending
- * @param {(lab: Lab) => import('./export-run.js').Excerpt} make
+ * @param {(lab: Lab) => Excerpt | Promise<Excerpt>} make
  */
 async function saveExcerpt({ shown, notify }, ending, make) {
   const lab = await shown().ready;
-  const { text, from, to } = make(lab);
+  const { text, from, to } = await make(lab);
   save(fileName(shown(), ending), new Blob([text], { type: 'text/plain' }));
   const { frames } = lab.status();
   if (from > 1 || to < frames) notify(`Saved steps ${Math.min(from, to)} to ${to} of ${frames}.`);
@@ -369,7 +371,7 @@ export function fillShare(container, page) {
       'Save the whole run',
       ...(isOurs ? [entry(`Run with all branches${source ? ' and the source' : ''}`, text('run.txt', savedRun))] : []),
       entry('Table (CSV)', async () =>
-        save(fileName(shown(), 'csv'), new Blob([csvOf(await shown().ready)], { type: 'text/csv' })),
+        save(fileName(shown(), 'csv'), new Blob([await csvOf(await shown().ready)], { type: 'text/csv' })),
       ),
       entry('Sentences', text('story.txt', sentences)),
       entry(

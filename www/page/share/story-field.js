@@ -12,10 +12,10 @@ import { cardsSvg } from './cards.js';
 import { withLab, writeStory } from './story-script.js';
 
 /**
- * @param {Pick<import('./embed.js').Offer, 'lab' | 'series' | 'save'>} offer
+ * @param {Pick<import('./embed.js').Offer, 'lab' | 'series' | 'columns' | 'save'>} offer
  * @param {() => Promise<import('../../element.js').ConsensusLab>} untilPreviewed - rejects if the script is invalid
  */
-export function createStoryField({ lab, series, save }, untilPreviewed) {
+export function createStoryField({ lab, series, columns, save }, untilPreviewed) {
   const field = h('textarea', { name: 'script', rows: 10, spellcheck: 'false', disabled: true });
   const remarks = h('p', { role: 'status' });
   /** @param {string} text @param {string} ending @param {string} type @param {() => Promise<string> | string} make */
@@ -73,7 +73,7 @@ export function createStoryField({ lab, series, save }, untilPreviewed) {
   async function read() {
     if (note === undefined) {
       setText(remarks, 'Writing the tables …');
-      const story = await writeStory(lab, series).finally(() => setText(remarks, ''));
+      const story = await writeStory(lab, series, columns).finally(() => setText(remarks, ''));
       generated = story.script;
       const of = checksum();
       begin(listDrafts('story').find((draft) => draft.of === of)?.text ?? generated);

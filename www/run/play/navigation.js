@@ -13,6 +13,8 @@ const STEP_EVENTS_MAX = 400;
 const FRAMES_MAX = 1_000_000;
 /** How many events to run per call while looking for the next mark. */
 const MARK_EVENTS = 64;
+/** The same for the next table of a long script. */
+const TABLE_EVENTS = 2000;
 /** How long to look for the next mark, in virtual time. */
 const MARK_TIMEOUT_MS = 60_000;
 
@@ -63,10 +65,7 @@ export function createNavigation({ lab, exclusive, pause, unit, note, isFree, on
    */
   async function step(by, kind) {
     beginMove();
-    await exclusive(async () => {
-      await stepBy(lab, by, kind, note);
-      onArrival(false);
-    });
+    await exclusive(() => stepBy(lab, by, kind, note).then(() => onArrival(false)));
   }
 
   /** @type {{timeMs: number, isFinal: boolean, branch: number | null} | null} */
@@ -115,6 +114,12 @@ export function createNavigation({ lab, exclusive, pause, unit, note, isFree, on
     });
   }
 
+  /** Runs a script up to its first table after a frame, or else to its end. @param {number} after */
+  async function runToTable(after) {
+    const signal = beginMove();
+    await exclusive(async () => onArrival(false, await goToTable(lab, after, signal)));
+  }
+
   /** Seeks to the first failure, running an undecided scenario to its end first. */
   async function toFailure() {
     const signal = beginMove();
@@ -133,7 +138,7 @@ export function createNavigation({ lab, exclusive, pause, unit, note, isFree, on
     onArrival(false, 'finish');
   }
 
-  return { seek, step, seekTime, seekShare, toMark, toFailure, finish };
+  return { seek, step, seekTime, seekShare, toMark, runToTable, toFailure, finish };
 }
 
 /**
@@ -171,12 +176,13 @@ async function stepOn(lab, kind, note) {
  * @param {number} untilMs
  * @param {AbortSignal} signal
  * @param {() => boolean} isThere
+ * @param {number} [eventsMax] - between two tests of the predicate
  */
-async function runUntil(lab, untilMs, signal, isThere) {
+async function runUntil(lab, untilMs, signal, isThere, eventsMax = MARK_EVENTS) {
   while (!signal.aborted && !isThere()) {
     const { frames } = lab.status();
-    const after = await lab.advance({ untilMs, eventsMax: MARK_EVENTS });
-    if (after.frames < frames + MARK_EVENTS) return;
+    const after = await lab.advance({ untilMs, eventsMax });
+    if (after.frames < frames + eventsMax) return;
   }
 }
 
@@ -206,6 +212,20 @@ async function goToMark(lab, by, isFree, signal) {
   if (by > 0) await runUntil(lab, untilMs, signal, () => find() !== undefined);
   lab.seek(find() ?? frame);
   return by < 0 || find() !== undefined;
+}
+
+/**
+ * @param {Lab} lab
+ * @param {number} after
+ * @param {AbortSignal} signal
+ * @returns {Promise<'finish' | undefined>} whether the script has ended instead
+ */
+async function goToTable(lab, after, signal) {
+  const find = () => lab.tables().find((frame) => frame > after);
+  await runUntil(lab, lab.setup.endMs ?? 0, signal, () => find() !== undefined, TABLE_EVENTS);
+  const found = find();
+  if (found !== undefined) lab.seek(found);
+  return found === undefined && !signal.aborted ? 'finish' : undefined;
 }
 
 /**
