@@ -168,7 +168,8 @@ export const lacksRuleSet = (script) => /^rules +(none|[+-])/m.test(script);
 export const withoutFrameNumber = ({ text, frame }) => ({ text: text.replace(` (frame ${frame})`, ''), frame });
 
 /** @param {{module: string, title: string}} setup */
-export const isUntitledTrace = ({ module, title }) => module === 'trace' && title === 'A trace';
+export const isUntitledTrace = ({ module, title }) =>
+  module === 'trace' && ['A trace', 'Client history'].includes(title);
 
 /** @param {string} condition */
 export const negated = (condition) => (condition.startsWith('not ') ? condition.slice(4) : `not ${condition}`);

@@ -1,10 +1,11 @@
 /** The row of actions beside a run's title. */
 
-import { button, keep, onPress, setAttribute, setText } from './dom.js';
+import { h, keep, onPress, setAttribute, setText } from './dom.js';
 
 /**
  * @param {HTMLElement} host
- * @param {{title: string, needs: string, isMain: boolean}[]} offers - `needs` says why one is not possible now
+ * @param {{title: string, needs: string, isMain: boolean, isRequest: boolean}[]} offers - `needs` says why one is not
+ *   possible now
  * @param {import('./dom.js').Send} send
  */
 export function renderOffers(host, offers, send) {
@@ -12,8 +13,13 @@ export function renderOffers(host, offers, send) {
     host,
     offers,
     (_, index) => index,
-    () => button(send, '', { class: 'button' }),
-    (element, { title, needs, isMain }, index) => {
+    () => {
+      const element = h('button', { type: 'button', class: 'button' });
+      element.addEventListener('click', ignoreSecondClick);
+      return element;
+    },
+    (element, { title, needs, isMain, isRequest }, index) => {
+      element.toggleAttribute('data-repeats', isRequest);
       onPress(element, send, { do: 'offer', index });
       setText(element, title);
       // The button keeps the width of its longest title, so that the others stay under the pointer.
@@ -24,4 +30,10 @@ export function renderOffers(host, offers, send) {
       setAttribute(element, 'title', needs || false);
     },
   );
+}
+
+/** A fault changes what its button does, so a double click would crash two nodes, or heal the partition. @param {MouseEvent} event */
+function ignoreSecondClick(event) {
+  const element = /** @type {Element} */ (event.currentTarget);
+  if (event.detail > 1 && !element.hasAttribute('data-repeats')) event.stopImmediatePropagation();
 }

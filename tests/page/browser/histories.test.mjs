@@ -21,6 +21,10 @@ eachBrowser.short(
     await poll(() => textsOf(page, '.client-node')).satisfies((names) => assert.ok(names.includes('process 2')));
     const calls = await textsOf(page, '.call');
     assert.ok(calls.length <= 21, 'only a part is drawn');
+    await drop(page, [...writes, call(2, ':read\t99')].join(''));
+    await poll(() => textOf(page, '.outcome')).match(/Linearizability holds/);
+    const title = await ask(page, ({ lab }) => lab.setup.title);
+    assert.match(title, /\.\w+$/, 'it is called by its file');
     await drop(page, '{:process 0, :type :invoke, :f :txn, :value []}');
     await poll(() => page.$eval('#diagnostic:not([hidden])', (said) => said.textContent)).match(
       /Line 1.*:txn is not supported/,

@@ -41,7 +41,11 @@ export function drawOffers(scene) {
   const offers = isInteractive(scene) && !shown.isGuided && !shown.series?.steps ? offersAt(scene, 0) : [];
   // A run that has its own events is there to be read first.
   const hasMain = Boolean(shown.series?.hasLiveCard);
-  const shownOffers = offers.map((offer) => ({ ...offer, isMain: offer.isMain && hasMain }));
+  const shownOffers = offers.map((offer) => ({
+    ...offer,
+    isMain: offer.isMain && hasMain,
+    isRequest: offer.lines.every((line) => scene.lab.parseAction(line).request !== ''),
+  }));
   renderOffers(layout.offers, shownOffers, send);
 }
 

@@ -4,7 +4,7 @@ import { commandOf, setAttribute } from '../../view/dom.js';
 
 /** @import { Follower } from '../../engine/messages.js' */
 
-const FORM_REASON = 'Only the simulator can do this. Go back a step to try it.';
+const FORM_REASON = 'Only the simulator can do this. Click an earlier place on the time line to try it.';
 /** Each message in flight has lines of its own, so the cache is emptied at this size. */
 const LINES_MAX = 1000;
 

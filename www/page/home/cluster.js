@@ -79,11 +79,12 @@ export class HomeCluster {
     this.#awayTimer = window.setTimeout(() => this.element.hidden && void this.stop(), AWAY_MAX_MS);
   }
 
-  /** Shows the latest step, and plays on from there. */
+  /** Shows the latest step of the shown branch, and plays on from there. */
   async toPresent() {
     const { element, lab } = this;
     if (!lab) return;
-    if (lab.realTime?.isRunning) return sendCommand(element, { do: 'real-time', what: 'present' });
+    if (lab.realTime?.isRunning && lab.status().branch === 0)
+      return sendCommand(element, { do: 'real-time', what: 'present' });
     await sendCommand(element, { do: 'seek', frame: Number.MAX_SAFE_INTEGER });
     await sendCommand(element, { do: 'play' });
   }

@@ -50,6 +50,6 @@ function begin(order, { cluster, agenda, plan }) {
       agenda.cancel(order.only);
       return cluster.annotate(order.line);
     case 'simulated':
-      throw new Error(`${order.reason} Go back a step to try it on a simulated branch.`);
+      throw new Error(`${order.reason} Click an earlier place on the time line to try it on a simulated branch.`);
   }
 }

@@ -209,7 +209,7 @@ function drawLane(lane, branch, data, send) {
     name.title = `Show the branch “${branch.name}”`;
   });
   setAttribute(name, 'aria-pressed', String(isCurrent));
-  onPress(name, send, { do: 'seek', branch: id, frame: branch.end.frame });
+  onPress(name, send, { do: 'seek', branch: id, frame: branch.end.frame, isEnd: true });
   const from = data.place(branch.fork);
   const to = Math.max(from, data.place(branch.end));
   once(track, `${from}.${to}.${status}`, () => track.replaceChildren(stretch(`status-${status}`, from, to)));

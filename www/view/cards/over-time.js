@@ -9,6 +9,7 @@
  */
 
 import { revealKeyColumn } from './key-column.js';
+import { setTabStops } from './tab-stops.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../dom.js';
 import { chooseRows, neededNodes } from '../parts/relevance.js';
 import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
@@ -130,6 +131,9 @@ export function renderOverTime(host, data, send) {
       }),
     );
     for (const part of [host, made.scroller, made.ruler]) sizes.observe(part);
+    // Just in time, because cards are built and redrawn at any moment.
+    const { signal } = made.closing;
+    host.getRootNode().addEventListener('keydown', (event) => onKey(made, event), { capture: true, signal });
     // Tables also redraw by themselves, once they know their width.
     new MutationObserver((changes) => onChange(made, changes)).observe(made.track, { childList: true, subtree: true });
     strips.set(host, made);
@@ -198,10 +202,21 @@ function onScroll(strip) {
   drawCards(strip);
 }
 
+/** Before Tab moves the focus, opens only the card that has it, or else the selected one in view. @param {Strip} strip @param {Event} event */
+function onKey(strip, event) {
+  if (/** @type {KeyboardEvent} */ (event).key !== 'Tab') return;
+  const { first, last } = inViewOf(strip);
+  const all = cardsOf(strip);
+  const focused = all.find(({ element }) => element.matches(':focus-within'));
+  const entered = focused?.index ?? Math.max(first, Math.min(last, strip.data.current));
+  for (const { element, index } of all) setTabStops(element, index === entered);
+}
+
 /** Frees the host for another view. @param {HTMLElement} host */
 export function closeOverTime(host) {
   const strip = strips.get(host);
   if (!strip) return;
+  strip.closing.abort();
   setTall(strip, false);
   host.classList.remove('has-live-card', 'is-pinned');
   host.replaceChildren();
@@ -219,7 +234,7 @@ function build(host) {
   const { ruler, track, live, empty } = parts;
   const scroller = cueScrolling(h('div', { class: 'strip-view' }, ruler, track, live));
   host.replaceChildren(scroller, empty);
-  return { ...parts, host, scroller };
+  return { ...parts, host, scroller, closing: new AbortController() };
 }
 
 /** Measures the card geometry. @param {Strip} strip */

@@ -80,7 +80,9 @@ export function planCard(setup, survey, preferences, rows, hostWidth) {
   if (free < 0) share(Math.max(free, -slack), ({ width, least }) => width - least);
   else {
     if (hostWidth > NARROW_CARD) share(Math.min(free, SPACING * chosen.length), () => 1);
-    share(free, ({ width, isElastic }) => (isElastic ? width : 0));
+    // A text has been measured, and a log can always show more entries.
+    const hasLog = chosen.some(({ kind }) => kind === 'sequence');
+    share(free, ({ kind, width, isElastic }) => ((hasLog ? kind === 'sequence' : isElastic) ? width : 0));
     // With room for a name, a cell need not show its label.
     share(Math.min(free, nameWidth), ({ kind }) => Number(kind === 'node' && nameWidth > SHORT + PADDING.name));
   }

@@ -18,6 +18,8 @@ import { h, setAttribute, setText, show } from '../dom.js';
 
 /** A larger matrix would be unusable. */
 const LINK_NODES_MAX = 12;
+/** A longer name is wider than its column. */
+const UPRIGHT_CHARS_MAX = 4;
 
 /**
  * @param {HTMLElement} host
@@ -124,11 +126,12 @@ function linkTable(names, send) {
         `The link matrix is limited to ${LINK_NODES_MAX} nodes. ` +
         'In a script, “cut a -> b” and “heal a -> b” work for any number.',
     });
+  const isTurned = names.some((name) => name.length > UPRIGHT_CHARS_MAX);
   const head = h(
     'tr',
     {},
     h('th', { scope: 'col', text: 'From / to' }),
-    ...names.map((name) => h('th', { scope: 'col' }, h('span', { class: 'turned-name', text: name }))),
+    ...names.map((name) => h('th', { scope: 'col' }, h('span', { class: isTurned && 'turned-name', text: name }))),
   );
   const rows = names.map((from) =>
     h(

@@ -1,0 +1,84 @@
+// Where an action on the home screen lands, and how the keyboard gets to it.
+//
+// Needs: page, raft, itchain, step-raft, step-itchain
+
+import assert from 'node:assert/strict';
+import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
+import { chooseTab, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
+import { ask, drawn, press, textsOf, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
+
+const LAPTOP = { width: 1366, height: 768 };
+
+const scriptOf = (page) => ask(page, ({ lab }) => lab.script());
+const branchOf = (page) => ask(page, ({ status }) => [status.branch, status.branches.length]);
+
+/** Raft's home screen, on a branch that begins with a crash at its first table. */
+async function openBranch(open) {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  await page.click(await offered(page, 3));
+  await untilTable(page, 'stored');
+  await press(page, '.strip-track .moment-head');
+  await until(page, ({ status }) => status.frame < status.frames);
+  await page.click(await offered(page, 0));
+  await poll(() => branchOf(page)).deepEqual([1, 2]);
+  return page;
+}
+
+eachBrowser('after a click on the main branch, an action goes to its present', async ({ open }) => {
+  const page = await openBranch(open);
+  await press(page, '.lane:not(.is-shown) .lane-name');
+  await poll(() => branchOf(page)).deepEqual([0, 2]);
+  const frames = await ask(page, ({ status }) => status.frames);
+  await poll(() => ask(page, ({ status }) => status.frames)).satisfies((now) => assert.ok(now > frames));
+  await page.click(await offered(page, 0));
+  await poll(() => textsOf(page, '.live-card tr.crashed')).satisfies((rows) => assert.equal(rows.length, 1));
+  const branch = await branchOf(page);
+  assert.deepEqual(branch, [0, 2]);
+});
+
+eachBrowser('a tab comes back on the branch that was shown', async ({ open }) => {
+  const page = await openBranch(open);
+  await chooseTab(page, 'itchain');
+  await until(page, ({ lab }) => lab?.setup.protocol.key === 'itchain');
+  await chooseTab(page, 'raft');
+  await until(page, ({ lab, paused }) => lab?.setup.protocol.key === 'raft' && !paused);
+  await drawn(page);
+  const branch = await branchOf(page);
+  assert.deepEqual(branch, [1, 2]);
+});
+
+eachBrowser('a double click injects one fault and nothing else, but sends two requests', async ({ open }) => {
+  const page = await open(`${PAGE}#home/itchain`, LAPTOP);
+  await untilHealth(page, 'working');
+  await page.click(await offered(page, 2), { count: 2 });
+  await page.click(await offered(page, 4), { count: 2 });
+  const script = await poll(() => scriptOf(page)).match(/tx mint ann 2/);
+  assert.deepEqual(script.match(/\b(partition|merge|tx mint ann \d)/g), [
+    'partition',
+    'tx mint ann 1',
+    'tx mint ann 2',
+  ]);
+});
+
+eachBrowser('Tab enters only one of the tables', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  await page.click(await offered(page, 0));
+  await untilTable(page, 'Recovered in');
+  await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.live-card .cluster-node').focus());
+  const places = [];
+  while (places.at(-1) !== 'actions') {
+    await page.keyboard.down('Shift');
+    await page.keyboard.press('Tab');
+    await page.keyboard.up('Shift');
+    places.push(
+      await ask(page, ({ shadowRoot: { activeElement } }) =>
+        activeElement?.closest('.head-offers') ? 'actions' : activeElement?.closest('[data-table]')?.dataset.table,
+      ),
+    );
+    assert.ok(places.length <= 12, `${places}`);
+  }
+  assert.equal(new Set(places.slice(0, -1).filter(Boolean)).size, 1, `${places}`);
+});
