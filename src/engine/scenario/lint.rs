@@ -271,8 +271,8 @@ fn misspelled_value(known: &[&str], line: &Line<'_>, expected: &Expectation) -> 
         let is_own = values.len() == 1 || word.text.contains(['=', ':', '#']);
         let candidates = || keywords.iter().filter(|_| index == 0).chain(known.iter().filter(|_| is_own));
         parts(word.text).filter(|part| !candidates().any(|other| other == part)).find_map(|part| {
-            let lower = part.to_lowercase();
-            let meant = candidates().find(|other| other.to_lowercase() == lower)?;
+            // Unicode's case tables would add several kB to every core.
+            let meant = candidates().find(|other| other.eq_ignore_ascii_case(part))?;
             let message = format!("Values are case-sensitive, so {} does not match {}.", quoted(part), quoted(meant));
             Some(Diagnostic {
                 nearest: Some(word.text.replacen(part, meant, 1)),

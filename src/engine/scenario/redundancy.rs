@@ -41,22 +41,22 @@ pub fn redundant_lines_with(registry: &Registry, script: &str, seed: u64) -> Res
 }
 
 /// The numbers of the exempted lines.
-pub(super) fn exempted_lines(script: &str) -> BTreeSet<u32> {
-    let (mut settings, mut is_in_block) = (BTreeSet::new(), false);
+pub(super) fn exempted_lines(script: &str) -> Vec<u32> {
+    let (mut settings, mut is_in_block) = (Vec::new(), false);
     for (number, line) in (1..).zip(script.lines()) {
         let text = without_comment(line);
         let comment = line[text.len()..].trim_start_matches('#').trim_start();
         let is_marked = MARKS.iter().any(|mark| comment.starts_with(mark));
         is_in_block = !line.trim().is_empty() && (is_in_block || (is_marked && text.trim().is_empty()));
         if is_in_block || is_marked {
-            settings.insert(number);
+            settings.push(number);
         }
     }
     settings
 }
 
 /// The numbers of the lines that make no difference.
-fn redundant(scenario: &Scenario, seed: u64, settings: &BTreeSet<u32>) -> Result<BTreeSet<u32>, Diagnostic> {
+fn redundant(scenario: &Scenario, seed: u64, settings: &[u32]) -> Result<BTreeSet<u32>, Diagnostic> {
     let mut analysis = Analysis::of::<Erased>(scenario, seed, settings)?;
     for variant in 0..analysis.variants.len() {
         analysis.leave_out_actions::<Erased>(variant, seed, settings)?;
@@ -115,7 +115,7 @@ struct Analysis {
 }
 
 impl Analysis {
-    fn of<P: Presentation>(scenario: &Scenario, seed: u64, settings: &BTreeSet<u32>) -> Result<Self, Diagnostic> {
+    fn of<P: Presentation>(scenario: &Scenario, seed: u64, settings: &[u32]) -> Result<Self, Diagnostic> {
         let mut variants = vec![Variant::of::<P>(scenario.clone(), Ending::AsGiven, seed)?];
         if let Some(fix) = scenario.fix() {
             let with = |fix| without_impossible_actions(&scenario.with_fix(&fix), seed).map(|(possible, _)| possible);
@@ -145,7 +145,7 @@ impl Analysis {
         &mut self,
         variant: usize,
         seed: u64,
-        settings: &BTreeSet<u32>,
+        settings: &[u32],
     ) -> Result<(), Diagnostic> {
         let scenario = self.variants[variant].scenario.clone();
         let mut run = Run::<P>::new(&scenario, seed)?;

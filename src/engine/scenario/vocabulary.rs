@@ -84,7 +84,8 @@ impl Vocabulary {
         self.check_request(words, roster).map_err(|message| {
             let is_general = self.check_request(&[""], roster).err().as_ref() == Some(&message);
             let forms = self.requests.iter().filter(|form| words.first() == Some(&form.verb));
-            let forms: Vec<String> = forms.map(|form| quoted(form.line.trim_end_matches(" to {at}"))).collect();
+            let forms: Vec<String> =
+                forms.map(|form| quoted(form.line.strip_suffix(" to {at}").unwrap_or(form.line))).collect();
             if !is_general || forms.is_empty() || self.requests.len() == forms.len() {
                 return message;
             }
