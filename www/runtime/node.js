@@ -223,6 +223,7 @@ class Runner {
     await this.#outbox.flushed();
     if (this.#end) throw await this.stopped;
     this.#peers = members.filter((member) => member !== name);
+    this.#peerStores.forgetRemoved();
     if (!this.#hosting.isInCluster) this.#admission.keepGreeting(this.#peers);
     // A cluster's nodes have not greeted each other, and a lost store has to show before its node takes part.
     else if (stored.id === undefined && !isNew) this.#admission.greet(this.#peers);
@@ -243,7 +244,7 @@ class Runner {
     if (this.#traits.mayLoseStore) return;
     this.#disk?.setPeerStores(ids);
     // A recording has no writes without a step.
-    if (!this.#hosting.onReport) this.#inbox.push(() => this.#outbox.add(this.#outbox.latest, [], () => {}));
+    if (!this.#hosting.onReport) this.#inbox.push(() => this.#outbox.addWrite());
   }
 
   /** Has the protocol join a peer, unless it knows it. @param {string} peer @returns {boolean} whether it does */

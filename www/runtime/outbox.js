@@ -83,6 +83,11 @@ export class Outbox {
     group.releases.push(release);
   }
 
+  /** Asks for a write without a step. */
+  addWrite() {
+    this.add(this.take(() => {}).node, [], () => {});
+  }
+
   /** Resolves when no write is pending, or one has failed. */
   async flushed() {
     await this.#flushing;

@@ -128,6 +128,45 @@ test('a member that was removed returns with an empty store', async (t) => {
   await eventually(() => empty.cells().store.values.includes('x=1'));
 });
 
+test('a node that was down while a member was added again accepts its new store', async (t) => {
+  const { start, problems } = network(t, { protocol: 'raft', params: QUICK_RAFT, members: [...'abcd'] });
+  const store = memoryStore();
+  const [a, b, c] = await Promise.all([start('a'), start('b', { store }), start('c'), start('d')]);
+  await insist(() => a.request('write x=1'));
+  await eventually(() => store.read().some((entry) => JSON.parse(entry).peerStores?.c));
+  await c.stop();
+  await eventually(async () => (await a.request('remove c')) && !b.cells().members.values.includes('c'));
+  await b.stop();
+  const empty = await start('c');
+  await insist(() => a.request('add c'));
+  const back = await start('b', { store });
+  await insist(() => back.request('write y=1'));
+  await eventually(() => [back, empty].every((node) => node.cells().store.values.includes('y=1')));
+  await empty.stop();
+  await back.stop();
+  assert.deepEqual(problems, []);
+  assert.equal(await empty.stopped, null);
+});
+
+test('packets from before a peer’s first write may arrive late', async (t) => {
+  const { bus, start, problems } = network(t, { protocol: 'raft', params: QUICK_RAFT });
+  const early = [];
+  const recording = {
+    open(name, receive) {
+      return bus.open(name, (packet) => {
+        if (JSON.parse(packet).store === '') early.push(() => receive(packet));
+        receive(packet);
+      });
+    },
+  };
+  const nodes = await Promise.all(MEMBERS.map((name) => start(name, { transport: recording })));
+  for (const node of nodes) await insist(() => node.request('write x=1'));
+  assert.ok(early.length > 0);
+  for (const deliver of early) deliver();
+  for (const node of nodes) await insist(() => node.request('write x=2'));
+  assert.deepEqual(problems, []);
+});
+
 test('WaterCraft may return with an empty store', async (t) => {
   const { start, kinds } = network(t, { protocol: 'watercraft', params: { step: '200ms' } });
   await start('a');

@@ -4,9 +4,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startCluster } from 'consensus-lab/runtime';
+import { memoryStore, startCluster } from 'consensus-lab/runtime';
 import { openLab } from '../../support/core.mjs';
-import { MEMBERS, PATIENT, QUICK_RAFT, eventually, insist } from '../../support/real-time.mjs';
+import { MEMBERS, PATIENT, QUICK_RAFT, eventually, insist, sleep } from '../../support/real-time.mjs';
 
 const TEXTS = [
   JSON.stringify({ op: 'add', title: 'Buy milk' }),
@@ -100,4 +100,19 @@ test('a transaction of it-chain is answered with its outcome in a block', async 
   assert.deepEqual(refused, { status: 'failed', text: 'there is no such account' });
   const three = await start(t, { protocol: 'itchain', params: {} });
   assert.equal((await three.request('a', 'tx mint alice 100', { timeoutMs: 3000 })).status, 'unknown');
+});
+
+test('a node goes on stepping while it stores the ids of its peers’ stores', async (t) => {
+  const store = () => {
+    const { read, append, replace } = memoryStore();
+    const slowly = (write) => (entry) => sleep(150).then(() => write(entry));
+    return { read, append: slowly(append), replace: slowly(replace) };
+  };
+  const problems = [];
+  const cluster = await start(t, { members: [...'abcde'], store, onProblem: ({ message }) => problems.push(message) });
+  await insist(() => cluster.request('a', 'write x=1'));
+  for (const name of cluster.members) {
+    assert.deepEqual(problems, []);
+    assert.equal(await insist(() => cluster.request(name, 'read x')), '1');
+  }
 });
