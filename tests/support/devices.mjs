@@ -132,11 +132,12 @@ async function openDevice(context, url, uplink, errors) {
   }
   /** Each resolves with the function that ends it. */
   const faults = {
+    /** Between two tasks, as a browser freezes a page. */
     async suspend() {
       await session.send('Debugger.enable');
       await Promise.all([
         new Promise((paused) => session.once('Debugger.paused', paused)),
-        session.send('Debugger.pause'),
+        page.evaluate('void setTimeout(() => { debugger; })'),
       ]);
       return () => session.send('Debugger.disable');
     },

@@ -87,6 +87,8 @@ export function indexedDbStore(database) {
   }
 
   async function peek() {
+    // Opening a missing database locks it until this page has answered, which a frozen one does not.
+    if (!(await indexedDB.databases()).some(({ name }) => name === database)) return [];
     const own = await connect(database, ENTRIES, { mustExist: true }).catch((error) => {
       if (error?.name !== 'AbortError') throw error;
     });

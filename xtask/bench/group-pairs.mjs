@@ -20,10 +20,11 @@ const RATIOS_MAX = { 'a new host': 1.5, CPU: 1.25, idle: 1.25 };
 
 /** Runs in a page: counts what it sends to its peers. */
 const COUNT_BYTES = `window.sent = 0;
-  for (const [{ prototype }, name] of [[BroadcastChannel, 'postMessage'], [RTCDataChannel, 'send']]) {
-    const send = prototype[name];
-    // SCTP and DTLS add about this much to each message.
-    prototype[name] = function (text) { sent += text.length + (name === 'send' ? 100 : 0); send.call(this, text); };
+  // PeerJS gives each data channel a method of its own. SCTP and DTLS add about 100 bytes to a message.
+  const senders = [[BroadcastChannel.prototype, 'postMessage', 0], ...channels.map((one) => [one, 'send', 100])];
+  for (const [owner, name, added] of senders) {
+    const send = owner[name];
+    owner[name] = function (text) { sent += text.length + added; send.call(this, text); };
   }`;
 
 /** @param {number[]} values */

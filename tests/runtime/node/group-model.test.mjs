@@ -26,5 +26,8 @@ test('no two sides confirm different changes', () => {
 
 for (const rule of ['joint_rolls', 'goodbye_has_floor', 'restart_is_goodbye'])
   test(`they do without ${rule}`, () => {
-    assert.match(search(`--moves 20000000 --off ${rule}`).script, /one_history is violated/);
+    assert.match(
+      search(`--moves 20000000 --off ${rule}`).script,
+      /^expect +property one_history\nverdict +broken, fixed by /m,
+    );
   });

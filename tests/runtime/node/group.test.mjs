@@ -60,7 +60,9 @@ describe('a group', { concurrency: true }, () => {
     assert.equal(get('x'), before[0][1]);
     assert.ok(Object.isFrozen(get('x')));
   });
+});
 
+describe('a split group', { concurrency: true }, () => {
   it('confirms changes on one side of a split, while those of the other wait or fail', async (context) => {
     const transport = createBus();
     const groups = await joinAll(context, 'abc', { transport, timeoutMs: 1000 });
@@ -95,6 +97,17 @@ describe('a group', { concurrency: true }, () => {
     const back = await joinOne(context, 'b', transport, { members: undefined, ...options });
     await untilEqual([alone, back]);
     assert.equal(textOf(back), '{"a":1,"b":1,"kept":0}');
+  });
+
+  it('shows every peer of a side as online once one of them has taken over', async (context) => {
+    const transport = createBus();
+    const groups = await joinAll(context, 'abcde', { transport, timeoutMs: 1000 });
+    await groups[0].set('x', 1);
+    const few = groups.slice(3);
+    transport.partition([[...'abc'], [...'de']]);
+    await eventually(() => few.every(({ status }) => status === 'offline'));
+    await few[0].takeOver();
+    await eventually(() => few.every(({ status, host }) => status === 'online' && host === 'd'));
   });
 
   it('goes on when a process restarts without a store', async (context) => {

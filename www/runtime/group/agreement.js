@@ -121,7 +121,7 @@ export class Agreement {
 
   /** Whether its side is known to lack a quorum. */
   isBlocked() {
-    return this.#election?.isBlocked ?? this.#blockedTerm === this.term;
+    return this.#election?.isBlocked ?? (this.#blockedTerm === this.term && this.#ledger.shownTerm !== this.term);
   }
 
   /** The roll that it shares with just one other peer, if any. */

@@ -65,7 +65,10 @@ async function begin(id, own, inherited, others, adopted) {
   // Its own copy is about to be overwritten, so it stays the peer's unless another has all of it.
   const copy = copies.find((one) => one === first.copy) ?? copies.find(({ view }) => view) ?? copies[0] ?? first.copy;
   const term = Math.max(...all.map((stored) => stored.term));
-  const formers = [...new Set([...adopted, ...first.ids])].slice(0, IDS_MAX);
+  const ids = [...adopted, ...first.ids];
+  // Those with a vote stay, however often the peer starts without a quorum.
+  const voters = copies.flatMap(({ view }) => [...(view?.roll.members ?? []), ...(view?.former?.members ?? [])]);
+  const formers = [...new Set([...ids.filter((one) => voters.includes(one)), ...ids])].slice(0, IDS_MAX);
   await own.disk?.write([], () => recordsOf({ ids: [id, ...formers], term, copy }));
   return { disk: own.disk, past: { term, formers, copy, strays: copies.filter((one) => one !== copy) } };
 }

@@ -12,7 +12,7 @@
 /** @import { Signalling } from './signalling.js' */
 
 /** The times after the last contact, in the roll's timeouts: when a device asks for the name, when it must have it, and for how long. */
-const SHARES = { ask: 0.35, have: 1.05, spread: 0.45 };
+const SHARES = { ask: 0.35, have: 0.85, spread: 0.45 };
 /** A server needs this much, however short the group's timeout is. */
 const TIMEOUT_MS_MIN = 4000;
 /** For clocks that run at slightly different rates. */
