@@ -35,6 +35,8 @@ import { h, setAttribute, setText } from '../../view/dom.js';
 
 /** “Use the main tables” fills in at most this many. */
 const MOMENTS_MAX = 8;
+/** They are chosen among so many marks, because weighing one can take a replay. */
+const CANDIDATES_MAX = 40;
 /** Debounce delay for updating the snippet. */
 const TYPING_MS = 400;
 
@@ -44,11 +46,14 @@ function menuOf(name, choices) {
 }
 
 /** The frames of the most important key moments. @param {Offer['lab']} lab */
-function keyFramesOf(lab) {
+function keyFramesOf(lab, all = lab.marks(0)) {
   // Skip the node starts, which are key moments but make dull slides.
   const { frames } = lab.status();
   const first = Math.min(lab.frame({ frame: frames }).rows.length, frames);
-  const marks = lab.marks(0).filter(({ frame }) => frame >= first);
+  const marks = mostImportant(
+    all.filter(({ frame }) => frame >= first),
+    CANDIDATES_MAX,
+  );
   return mostImportant(marks, MOMENTS_MAX, minorMarks(lab, marks)).map(({ frame }) => frame);
 }
 
@@ -58,13 +63,14 @@ function keyFramesOf(lab) {
  * @param {Offer['lab']} lab
  */
 function startFramesOf(lab) {
-  const frames = [lab.status().frame, lab.neighbour(-1, 'key'), ...keyFramesOf(lab)];
-  return Object.fromEntries(frames.map((frame) => [`Step ${frame}: ${headlineAt(lab, frame)}`, `${frame}`]));
+  const marks = lab.marks(0);
+  const frames = [lab.status().frame, lab.neighbour(-1, 'key'), ...keyFramesOf(lab, marks)];
+  return Object.fromEntries(frames.map((frame) => [`Step ${frame}: ${headlineAt(lab, frame, marks)}`, `${frame}`]));
 }
 
 /** The headline that an embed shows at a frame. @param {Offer['lab']} lab @param {number} frame */
-function headlineAt(lab, frame) {
-  const since = lab.marks(0).findLast((mark) => mark.frame < frame)?.frame ?? 0;
+function headlineAt(lab, frame, marks = lab.marks(0)) {
+  const since = marks.findLast((mark) => mark.frame < frame)?.frame ?? 0;
   return `${lab.caption({ since, frame }).headline}.`;
 }
 

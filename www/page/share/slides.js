@@ -17,7 +17,8 @@ const [OFFERED_MAX, CHOSEN_MAX] = [60, 20];
  * @param {(frames: number[]) => void} onChosen
  */
 export function fillSlides(container, lab, onChosen) {
-  const marks = lab.marks(0);
+  // Weighing a mark can take a replay.
+  const marks = mostImportant(lab.marks(0), 2 * OFFERED_MAX);
   const lesser = minorMarks(lab, marks);
   const offered = mostImportant(marks, OFFERED_MAX, lesser);
   const chosen = new Set(mostImportant(offered, CHOSEN_MAX, lesser).map(({ frame }) => frame));
