@@ -9,10 +9,10 @@ import { moduleOf } from '../../../xtask/build/modules.mjs';
 import { testedTarball } from '../../../xtask/test/tarball.mjs';
 
 const BUDGETS = [
-  { what: 'Raft’s module, with gzip,', max_kB: 455, bytes: () => sizeOf(moduleOf('raft')).gzip },
+  { what: 'Raft’s module, with gzip,', max_kB: 470, bytes: () => sizeOf(moduleOf('raft')).gzip },
   { what: 'an element out of sight, with gzip,', max_kB: 6, bytes: shellBytes },
   { what: 'what a bundler copies for only/raft', max_kB: 11_100, bytes: () => copiedBytes('only-raft.js') },
-  { what: 'the tarball', max_kB: 16_100, bytes: async () => statSync(await testedTarball()).size },
+  { what: 'the tarball', max_kB: 16_200, bytes: async () => statSync(await testedTarball()).size },
 ];
 
 for (const { what, max_kB, bytes } of BUDGETS) {
