@@ -45,7 +45,7 @@ test('a named file gets only its own modules', () => {
     return [...withBases(needs, MODULES)].filter((need) => [...MODULES, 'modules', 'program'].includes(need));
   };
   assert.deepEqual(modulesFor('tests/tooling/poll.test.mjs'), []);
-  assert.deepEqual(modulesFor('tests/runtime/node/group.test.mjs'), ['step-watercraft']);
+  assert.deepEqual(modulesFor('tests/page/node/navigation.test.mjs'), ['raft']);
   assert.throws(() => modulesFor('tests/engine/main.rs'), /has no JavaScript tests/);
   assert.throws(() => modulesFor('tests/nothing.test.mjs'), /does not exist/);
 });

@@ -62,7 +62,8 @@ const [a, b, c] = ports.map(Number);
 const group = await joinGroup('lobby', { name, transport: tcpTransport({ a, b, c }), store: fileStore });
 for await (const line of createInterface({ input: process.stdin })) {
   const [key, value] = line.split('=');
-  if (key) await (value ? group.set(key, value) : group.delete(key));
+  if (key === 'alone') await group.takeOver();
+  else if (key) await (value ? group.set(key, value) : group.delete(key));
   console.log(group.host, group.entries().join(' '));
 }`;
 
@@ -87,6 +88,9 @@ test('a group of processes outlives its host, whose old store undoes nothing', {
   await a.ask('y=1');
   await b.shows('a x,1 y,1');
   await a.kill();
+  // Nothing tells b that a is not just cut off.
+  await b.shows('null x,1 y,1');
+  await b.ask('alone');
   await b.ask('x=2');
   assert.equal(await b.ask('y'), 'b x,2');
   await b.kill();

@@ -3,7 +3,7 @@
 // Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
-import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { LESSON_ONE, LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
   choose,
@@ -26,9 +26,14 @@ import { poll } from '../../support/poll.mjs';
  * Opens the lab page with the checker panel and turns off a rule there.
  * @param {import('../../support/browser/harness.mjs').Scene['open']} open
  * @param {string} rule - its id, '' for none
+ * @param {string} [script] - of the shown run
  */
-async function openPanel(open, rule) {
-  const page = await open(LESSON_ONE);
+async function openPanel(open, rule, script) {
+  const page = await open(script ? LIVE : LESSON_ONE);
+  if (script) {
+    await until(page, ({ lab }) => lab);
+    await ask(page, (element, text) => Object.assign(element, { script: text }).ready.then(() => {}), script);
+  }
   await openChecker(page);
   await page.waitForSelector(`#checker-rule option[value="${rule}"]`);
   await page.select('#checker-rule', rule);
@@ -46,8 +51,12 @@ async function search(page) {
 eachBrowser.short(
   'the shortest counterexample without a rule is found, played, and fixed by the rule',
   async ({ open }) => {
-    const page = await openPanel(open, 'vote_once');
-    await page.select('#checker-from', 'paper');
+    // The search keeps the run's other rules.
+    const page = await openPanel(
+      open,
+      'vote_once',
+      'protocol raft\nnodes a b c\nrules ladder paper -vote_once\nrun 1s',
+    );
     await page.click('#find');
     await page.waitForSelector('.checker-result li');
     await page.waitForSelector('.checker-form .main-button:not([disabled])');

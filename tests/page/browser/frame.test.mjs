@@ -242,7 +242,9 @@ eachBrowser('the embed dialog leaves the run as it is, and says what to host', a
   await poll(() => preview?.$eval('>>> .story .sentence', (text) => text.textContent?.replace(/\s+/g, ' '))).equal(
     caption,
   );
-  await poll(() => page.$eval('.embed-hosting', (note) => note.textContent ?? '')).match(/\/pkg\/.*CORS.*host a copy/);
+  await poll(() => page.$eval('.embed-hosting', (note) => note.textContent ?? '')).match(
+    /\/pkg\/.*no cross-origin.*copy that/,
+  );
   await page.locator('.embed ::-p-text(Use the main tables)').click();
   await page.waitForSelector('.embed consensus-lab[frames]');
   const after = await state();

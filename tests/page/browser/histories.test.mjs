@@ -22,7 +22,7 @@ eachBrowser.short(
     const calls = await textsOf(page, '.call');
     assert.ok(calls.length <= 21, 'only a part is drawn');
     await drop(page, [...writes, call(2, ':read\t99')].join(''));
-    await poll(() => textOf(page, '.outcome')).match(/Linearizability holds/);
+    await poll(() => textOf(page, '[part="outcome"]')).match(/Linearizability holds/);
     const title = await ask(page, ({ lab }) => lab.setup.title);
     assert.match(title, /\.\w+$/, 'it is called by its file');
     await drop(page, '{:process 0, :type :invoke, :f :txn, :value []}');

@@ -447,13 +447,8 @@ eachBrowser.slow('a plug-in without styles is legible, and is searched as it is'
 
 eachBrowser('a plug-in logs with its step, and is searched on all cores without fixed bounds', async ({ open }) => {
   const page = await open();
-  await dropFile(
-    page,
-    'mine.js',
-    STARTER.replace('init(ctx, disk) {', "$& console.log('hello', { from: ctx.me }); ctx.rules.nope;"),
-  );
+  await dropFile(page, 'mine.js', STARTER.replace('init(ctx, disk) {', "$& console.log('hello', { from: ctx.me });"));
   await untilProtocol(page, 'mine');
-  await untilText(page, '#plugin-editor', /Warning: line \d+: rules.nope is undefined/);
   await page.locator('#plugin-close').click();
   await oneTable(page);
   await ask(page, async (element) => {

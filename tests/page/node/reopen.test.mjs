@@ -171,7 +171,9 @@ test('a link has the same rules off as its run, also one that lists every rule a
   for (const { text, script = text } of [...scenarios, ...counterexamples]) {
     const lab = await played(script, 3);
     // The old form of this line fits a rule set better than the defaults.
-    const forms = /^rules +none/m.test(script) ? [{}] : [{}, { script: lab.script() }];
+    // Its titles named no settings.
+    const old = { script: lab.script().replace(/^(title .* breaks) with .*/, '$1') };
+    const forms = /^rules +none/m.test(script) ? [{}] : [{}, old];
     for (const form of forms) {
       const linked = await reopened(lab, () => form);
       assert.deepEqual([offIn(linked.lab), linked.notices], [offIn(lab), []], lab.setup.title);
