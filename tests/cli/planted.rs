@@ -128,11 +128,11 @@ fn a_time_limit_lifts_the_default_limits_without_wide_walks_too() {
 #[ignore = "slow: searches"]
 fn no_wide_walk_delays_a_message_against_the_workload() {
     let walks = |workload| {
-        let code = bare(ABD).replace("  invariants:", &format!("  workload: {{ {workload} }},\n  invariants:"));
+        let code = bare(ABD).replace("workload: { ", &format!("workload: {{ {workload}"));
         let found = command("undelayed", &code, "find --protocol abd --states 1 --moves 10 --events 0");
         (found.status.code(), out(&found).contains("Wide walks"))
     };
-    assert_eq!([walks(""), walks("excludedFaults: ['delay']")], [(Some(1), true), (Some(1), false)]);
+    assert_eq!([walks(""), walks("excludedFaults: ['delay'], ")], [(Some(1), true), (Some(1), false)]);
 }
 
 #[test]

@@ -64,12 +64,15 @@ async function tortured(open, options) {
   const page = await open(EMPTY);
   await page.evaluate(async (given) => {
     const { torture } = await import('/tests/support/torture.mjs');
-    void torture(given).then((outcome) => Object.assign(window, { outcome }));
+    void torture(given)
+      .catch((error) => ({ failure: error.message }))
+      .then((outcome) => Object.assign(window, { outcome }));
   }, options);
   await sleep(options.seconds * 1000);
   const { history, recording, ...rest } = JSON.parse(
     await eventually(() => page.evaluate(() => JSON.stringify(window.outcome))),
   );
+  assert.equal(rest.failure, undefined);
   const program = await commandLine();
   const call = (command, input) => {
     const { stdout, stderr } = spawnSync(program, [command, '-'], { input, encoding: 'utf8' });
