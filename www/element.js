@@ -10,7 +10,7 @@ import { prefetchCore } from './engine/prefetch.js';
 import { EngineError, withTimeout } from './engine/engine-error.js';
 
 /** @typedef {import('./element/stage.js').Stage} Stage */
-/** @typedef {import('./view/dom.js').Command} Command */
+/** @typedef {import('./view/commands.js').Command} Command */
 /** @typedef {import('./engine/messages.js').Lab} Lab */
 
 /** Attributes that select the script. Setting one overrides the `script` property. */

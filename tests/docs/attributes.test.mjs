@@ -38,8 +38,8 @@ test('every documented member of the element exists', () => {
     .filter((name) => name !== 'lab-address')
     .sort();
   assert.deepEqual(heard, EVENTS.map(({ name }) => name).sort());
-  const sheets = readdirSync(new URL('../../www/element/style/', import.meta.url)).map(
-    (name) => `element/style/${name}`,
+  const sheets = ['element/style', 'viewer/style'].flatMap((folder) =>
+    readdirSync(new URL(`../../www/${folder}/`, import.meta.url)).map((name) => `${folder}/${name}`),
   );
   const sources = ['element.js', ...sheets].map((file) => read(`www/${file}`));
   const styles = new Set(sources.join('').match(/--lab-[a-z-]+/g));

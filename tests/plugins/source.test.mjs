@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { get } from 'node:http';
 import { test } from 'node:test';
 import { filesOf, marksOf, nameOfPlace, placeFinder } from '../../www/text/places.js';
-import { proseParts } from '../../www/view/parts/prose.js';
+import { proseParts } from '../../www/viewer/parts/prose.js';
 import { withServed } from '../support/served.mjs';
 
 const TEXT = 'line\r\n'.repeat(20);

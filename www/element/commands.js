@@ -10,10 +10,10 @@ import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/play/playback.js';
 import { stopsOf, withinStops } from '../run/play/stops.js';
 import { left, nextSpeed } from '../text/format.js';
-import { show } from '../view/dom.js';
+import { show } from '../viewer/dom.js';
 
 /** @import { Needs } from './needs.js' */
-/** @typedef {import('../view/dom.js').PageCommand} PageCommand */
+/** @typedef {import('../view/commands.js').PageCommand} PageCommand */
 /** @typedef {{[Name in PageCommand['do']]: (command: Extract<PageCommand, {do: Name}>) => unknown}} Handlers */
 
 /** The cards wait for at most so many steps, which every built-in scenario fits. A longer script goes on when asked. */
@@ -22,7 +22,7 @@ const RECORDED_MAX = 50_000;
 /**
  * @param {Needs<'host' | 'root' | 'signal' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'player' | 'walk' |
  *   'actions' | 'menus' | 'drawing' | 'send' | 'showError'>} needs
- * @returns {(command: import('../view/dom.js').Command) => Promise<void>} runs a command, or a script line at the shown
+ * @returns {(command: import('../view/commands.js').Command) => Promise<void>} runs a command, or a script line at the shown
  *   frame
  */
 export function createCommands(needs) {

@@ -14,9 +14,9 @@ import { isAssertionAt, isChanged, isScriptsRun, mainFailureOf } from '../run/ti
 import { stepOf } from '../run/play/step-number.js';
 import { fixedTitle } from '../run/failure/fixed-title.js';
 import { verdictOf } from '../run/failure/verdict.js';
-import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.js';
-import { renderCaption } from '../view/cards/caption.js';
-import { needsHelp, renderHealthBadge, renderHealthReason } from '../view/cards/health.js';
+import { button, h, icon, keep, setAttribute, setText, show } from '../viewer/dom.js';
+import { renderCaption } from '../viewer/cards/caption.js';
+import { needsHelp, renderHealthBadge, renderHealthReason } from '../viewer/cards/health.js';
 import { renderOutcome } from '../view/outcome.js';
 import { renderStory } from '../view/table/story.js';
 import { renderViolation } from '../view/failure/violation.js';

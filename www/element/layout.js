@@ -1,14 +1,14 @@
 /**
  * The frame of the element: empty hosts for the title row, the views, the bar, the drawer of tools and the popovers.
- * style/frame.css arranges them.
+ * viewer/style/frame.css arranges them.
  */
 
-import { button, h, icon } from '../view/dom.js';
-import { cueScrolling } from '../view/parts/scroll-cue.js';
+import { button, h, icon } from '../viewer/dom.js';
+import { cueScrolling } from '../viewer/parts/scroll-cue.js';
 import { createPlayerParts } from '../view/bar/player.js';
 
-/** @typedef {import('../view/dom.js').Send} Send */
-/** @typedef {import('../view/dom.js').Tab} Tab */
+/** @typedef {import('../view/commands.js').Send} Send */
+/** @typedef {import('../view/commands.js').Tab} Tab */
 
 /**
  * `label` names the view's pane. The View menu lists those that are no part of another.

@@ -23,7 +23,7 @@ interface Dependencies {
   /** Dispatches an event from the element. */
   emit: (name: string, detail?: object) => void;
   /** Runs a command and redraws. Resolves with the error if the command was refused, and never rejects. */
-  send: (command: import('../view/dom.js').Command) => Promise<unknown>;
+  send: (command: import('../view/commands.js').Command) => Promise<unknown>;
   showError: (error: unknown) => void;
 }
 

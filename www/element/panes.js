@@ -4,7 +4,7 @@
  */
 
 import { insertStyle } from './style.js';
-import { fetchCss } from '../view/css.js';
+import { fetchCss } from '../viewer/css.js';
 
 export * as explanation from './failure/explanation.js';
 export { loadSteps, withViolations } from './failure/failures.js';
@@ -12,8 +12,8 @@ export { drawMode } from './playback/mode.js';
 export { drawOverTime } from './cards/over-time.js';
 export { drawPrintout } from './cards/printout.js';
 export { nextTable } from '../run/time/tables.js';
-export { scrollTables, scrollToNow } from '../view/cards/over-time.js';
-export { renderTable } from '../view/table/parts-table.js';
+export { scrollTables, scrollToNow } from '../viewer/cards/strip.js';
+export { renderTable } from '../viewer/table/parts-table.js';
 
 export const loadPaneStyle = () =>
   insertStyle(
@@ -21,10 +21,10 @@ export const loadPaneStyle = () =>
     fetchCss(
       import.meta.url,
       'style/explanation.css',
-      'style/over-time.css',
-      'style/live-card.css',
-      'style/card-table.css',
-      'style/request-line.css',
+      '../viewer/style/over-time.css',
+      '../viewer/style/live-card.css',
+      '../viewer/style/card-table.css',
+      '../viewer/style/request-line.css',
       'style/relations.css',
       'style/lists.css',
       'style/mode.css',

@@ -15,8 +15,8 @@ import { createSkim } from '../run/time/skim.js';
 import { createThrottle } from '../run/play/throttle.js';
 import { createViewModel } from '../run/view-model.js';
 import { createStoryLog } from '../run/time/story-log.js';
-import { NODES_MAX, moveMessages } from '../view/picture/cluster.js';
-import { setAttribute } from '../view/dom.js';
+import { NODES_MAX, moveMessages } from '../viewer/picture/cluster.js';
+import { setAttribute } from '../viewer/dom.js';
 
 /** @import { Needs } from './needs.js' */
 

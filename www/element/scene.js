@@ -8,13 +8,13 @@ import { MARKS, clock, grouped } from '../text/format.js';
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Mark} Mark */
 /** @typedef {import('../engine/messages.js').Status} Status */
-/** @typedef {import('../view/dom.js').Send} Send */
+/** @typedef {import('../view/commands.js').Send} Send */
 /** @typedef {import('./layout.js').Layout} Layout */
 
 /**
  * The view state: the user's display settings, separate from the run itself.
  * @typedef {object} Shown
- * @property {import('../view/dom.js').Tab} tab
+ * @property {import('../view/commands.js').Tab} tab
  * @property {'key' | 'all'} unit
  * @property {string} relation
  * @property {string} sheet
@@ -28,7 +28,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {import('../engine/shapes.js').WrittenTable[]} written - the script's own tables
  * @property {number | undefined} snapFrom - if the run is at this frame, Over time moves it to a table
  * @property {number | undefined} placedFrame - the frame at which Over time was asked to open, until it has a table
- * @property {import('../view/cards/over-time.js').InView} strip - which of the cards can be seen
+ * @property {import('../viewer/cards/strip.js').InView} strip - which of the cards can be seen
  * @property {boolean} isExact - the host page has not asked for the cards, so its calls reach the frames that they
  *   reach in the table, and are not moved on to a card
  * @property {boolean} isFramed - it is the run of the lab's page, which adds the script and the model checker
@@ -91,7 +91,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  *     client history, as last fetched
  * @property {import('../run/play/stops.js').Stop[]} stops - the frames to show as slides
  * @property {string} pauseOn - a search query at whose matches playback pauses, or ''
- * @property {Set<import('../view/dom.js').Pause>} pauses - other pause conditions
+ * @property {Set<import('../view/commands.js').Pause>} pauses - other pause conditions
  * @property {boolean} isWatching - the lab stops advancing at matches of a query
  * @property {number} [columnNotice] - the id of the notice about an unknown column
  * @property {number} noticesMade - the number of notices so far, used for ids
@@ -104,7 +104,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
 /**
  * `next`: an action to offer. `atStart`: the part of `words` that was reported when the run opened.
  * @typedef {{id: number, kind: 'error' | 'note', words: string, atStart?: string, next?: {words: string,
- *   command: import('../view/dom.js').Command}}} Notice
+ *   command: import('../view/commands.js').Command}}} Notice
  */
 
 /**
@@ -122,7 +122,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
 /**
  * Whether the protocol has anything for a view to show.
  * @param {Pick<Lab, 'setup'>} lab
- * @param {import('../view/dom.js').Tab} tab
+ * @param {import('../view/commands.js').Tab} tab
  */
 export function isOffered({ setup }, tab) {
   if (tab === 'clients') return setup.requests.length > 0 || showsHistory({ setup });
@@ -212,7 +212,7 @@ export function titleOf(lab, id) {
 /** @param {Mark['kind'] | ''} kind */
 export function lookOf(kind) {
   const look = kind === '' ? undefined : MARKS[kind];
-  return look ? { shape: /** @type {import('../view/dom.js').IconName} */ (look.shape), word: look.word } : null;
+  return look ? { shape: /** @type {import('../viewer/dom.js').IconName} */ (look.shape), word: look.word } : null;
 }
 
 /** @param {Scene} scene */

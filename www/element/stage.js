@@ -26,12 +26,12 @@ import { createPlayback } from '../run/play/playback.js';
 import { ownPlugin } from '../run/plugin-code.js';
 import { createQueue } from '../run/play/queue.js';
 import { createNavigation } from '../run/play/navigation.js';
-import { h, setText } from '../view/dom.js';
+import { h, setText } from '../viewer/dom.js';
 
 export { loadStyle } from './style.js';
 
 /** @import { Needs } from './needs.js' */
-/** @typedef {import('../view/dom.js').Command} Command */
+/** @typedef {import('../view/commands.js').Command} Command */
 
 /**
  * @typedef {object} StageOptions
@@ -59,7 +59,7 @@ export { loadStyle } from './style.js';
  * @property {() => boolean} isPlaying
  * @property {() => number} speed
  * @property {boolean} isFree - the cluster runs without a scenario
- * @property {() => {tab: import('../view/dom.js').Tab, unit: 'key' | 'all', removed: number[]}} shownView - the
+ * @property {() => {tab: import('../view/commands.js').Tab, unit: 'key' | 'all', removed: number[]}} shownView - the
  *   current view, the step unit and the deleted branches
  * @property {() => boolean} hasActions - the user has changed the run, or it came from a link that may have changes
  * @property {(hasSource: boolean) => Promise<string>} link - the URL fragment for the current frame

@@ -2,29 +2,29 @@
  * The style sheet of the open lab, shared by all elements of a page.
  */
 
-import { fetchCss, lazySheet } from '../view/css.js';
+import { fetchCss, lazySheet } from '../viewer/css.js';
 
 /** The order matters: at equal specificity a later file overrides an earlier one. */
 const loadEarly = () =>
   fetchCss(
     import.meta.url,
-    'style/theme.css',
-    'style/base.css',
-    'style/frame.css',
-    'style/story.css',
-    'style/state.css',
-    'style/cells.css',
-    'style/cluster.css',
+    '../viewer/style/theme.css',
+    '../viewer/style/base.css',
+    '../viewer/style/frame.css',
+    '../viewer/style/story.css',
+    '../viewer/style/state.css',
+    '../viewer/style/cells.css',
+    '../viewer/style/cluster.css',
   );
 const loadLate = () =>
   fetchCss(
     import.meta.url,
-    'style/player.css',
+    '../viewer/style/player.css',
     'style/menus.css',
-    'style/embed.css',
-    'style/responsive.css',
-    'style/accessibility.css',
-    'style/print.css',
+    '../viewer/style/embed.css',
+    '../viewer/style/responsive.css',
+    '../viewer/style/accessibility.css',
+    '../viewer/style/print.css',
   );
 
 let [early, late] = ['', ''];

@@ -6,7 +6,7 @@ import { TOOLS, VIEWS } from './layout.js';
 import { choiceFor, restoreComputed } from './table/columns.js';
 import { isOffered, showsHistory, showsTrace } from './scene.js';
 import { claimOf } from '../text/about.js';
-import { NODES_MAX } from '../view/picture/cluster.js';
+import { NODES_MAX } from '../viewer/picture/cluster.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('./scene.js').Shown} Shown */
@@ -104,7 +104,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
  * picture, and for what cards have no room for: a crowd of nodes, and the many columns of a trace.
  * @param {Lab} lab
  * @param {Pick<import('./shell/settings.js').Look, 'controls' | 'hasGuide'>} look
- * @returns {import('../view/dom.js').Tab}
+ * @returns {import('../view/commands.js').Tab}
  */
 export function usualTab(lab, { controls, hasGuide }) {
   if (showsHistory(lab)) return 'clients';
@@ -115,7 +115,7 @@ export function usualTab(lab, { controls, hasGuide }) {
 /**
  * The requested tab, or the State table if the protocol does not support that view.
  * @param {Lab} lab
- * @param {import('../view/dom.js').Tab} wanted
+ * @param {import('../view/commands.js').Tab} wanted
  */
 export function tabOf(lab, wanted) {
   return isOffered(lab, wanted) ? wanted : 'state';

@@ -6,7 +6,7 @@ import { CONTENTS } from './library/catalog.js';
 import { loadHomes } from './home/screen.js';
 import { screenOf } from './runs/screens.js';
 import { transportsOf } from './settings.js';
-import { h, setAttribute } from '../view/dom.js';
+import { h, setAttribute } from '../viewer/dom.js';
 
 /** @param {import('./runs/runs.js').Runs} runs */
 export function createHeader(runs) {

@@ -2,9 +2,9 @@
  * The description of a scenario. Its expected and actual results and its rule set can be expanded.
  */
 
-import { button, h, icon, keep, setText, show, unfolds } from './dom.js';
+import { button, h, icon, keep, setText, show, unfolds } from '../viewer/dom.js';
 
-/** @typedef {import('./dom.js').Send} Send */
+/** @typedef {import('./commands.js').Send} Send */
 /** @typedef {{branch: number, status: 'holds' | 'broken', words: string}} Measured */
 
 /**

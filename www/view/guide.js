@@ -2,8 +2,8 @@
  * The card that guides the user through a run, shared by lessons, talks and missions.
  */
 
-import { h, once, setAttribute, setText, show } from './dom.js';
-import { termClass } from './parts/chip.js';
+import { h, once, setAttribute, setText, show } from '../viewer/dom.js';
+import { termClass } from '../viewer/parts/chip.js';
 
 /** `**bold**`, and a term's number, which gets the term's colour. */
 const EMPHASIS = /\*\*(.+?)\*\*|\b([Tt]erm (\d+))\b/g;
@@ -69,10 +69,10 @@ export function isAtOnce(element) {
 /**
  * Sends the element a command for which it has no public method.
  * @param {Element} element
- * @param {import('./dom.js').PageCommand} command
+ * @param {import('./commands.js').PageCommand} command
  */
 export async function sendCommand(element, command) {
-  /** @type {{command: import('./dom.js').PageCommand, done?: Promise<unknown>}} */
+  /** @type {{command: import('./commands.js').PageCommand, done?: Promise<unknown>}} */
   const detail = { command };
   element.dispatchEvent(new CustomEvent('lab-command', { detail }));
   await detail.done;

@@ -1,12 +1,12 @@
 /** The row of actions beside a run's title. */
 
-import { h, keep, onPress, setAttribute, setText } from './dom.js';
+import { h, keep, onPress, setAttribute, setText } from '../viewer/dom.js';
 
 /**
  * @param {HTMLElement} host
  * @param {{title: string, needs: string, isMain: boolean, isRequest: boolean}[]} offers - `needs` says why one is not
  *   possible now
- * @param {import('./dom.js').Send} send
+ * @param {import('./commands.js').Send} send
  */
 export function renderOffers(host, offers, send) {
   keep(

@@ -2,10 +2,10 @@
  * The Who sees whom view: a node × node matrix of a relation, with thumbnails of its previous states.
  */
 
-import { button, h, keep, once, setAttribute, setText, show } from './dom.js';
+import { button, h, keep, once, setAttribute, setText, show } from '../viewer/dom.js';
 
 /** @typedef {import('../engine/messages.js').Grid} Grid */
-/** @typedef {import('./dom.js').Send} Send */
+/** @typedef {import('./commands.js').Send} Send */
 
 /**
  * @typedef {object} RelationsData

@@ -3,16 +3,16 @@
  * highlighted and removed ones struck through.
  */
 
-import { button, h, icon, keep, onPress, once, setAttribute, setText, show, statusIcon } from './dom.js';
+import { button, h, icon, keep, onPress, once, setAttribute, setText, show, statusIcon } from '../viewer/dom.js';
 import { renderNodeFilter } from './parts/node-filter.js';
-import { valueParts } from './parts/was-now.js';
+import { valueParts } from '../viewer/parts/was-now.js';
 import { createWidths } from './parts/widths.js';
 
 /** @typedef {import('../engine/messages.js').SheetInfo} SheetInfo */
 /** @typedef {import('../engine/messages.js').Listing} Listing */
 /** @typedef {import('../engine/messages.js').ListedNode} ListedNode */
 /** @typedef {import('../engine/messages.js').ListedRow} ListedRow */
-/** @typedef {import('./dom.js').Send} Send */
+/** @typedef {import('./commands.js').Send} Send */
 
 /**
  * @typedef {object} SheetsData

@@ -238,7 +238,7 @@ eachBrowser('a cluster too large for the picture falls back to the table, with a
 eachBrowser('animating a message matches a full redraw, and its label covers no node', async ({ open }) => {
   const page = await open('/tests/data/pages/blank.html');
   const places = await page.evaluate(async () => {
-    const at = '/www/view/picture/cluster.js';
+    const at = '/www/viewer/picture/cluster.js';
     const { moveMessages, renderCluster } = await import(at);
     const row = (/** @type {string} */ name, /** @type {number} */ node) => ({
       name,

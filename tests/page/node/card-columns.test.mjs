@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cardColumns, liveColumns } from '../../../www/view/parts/card-columns.js';
+import { cardColumns, liveColumns } from '../../../www/element/cards/card-columns.js';
 
 const IDS = ['role', 'term', 'log', 'votes', 'store'];
 const columns = IDS.map((id, place) => ({ id, place, kind: 'text', rank: 0 }));

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sidesAt } from '../../../www/view/parts/sides.js';
+import { sidesAt } from '../../../www/viewer/parts/sides.js';
 import { openRaft } from '../../support/core.mjs';
 
 const STORY = `nodes a b c d e

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planLog, shownIndices } from '../../../www/view/parts/card-log.js';
-import { bySide, planCard, sidesOf } from '../../../www/view/parts/card-table.js';
-import { createSurvey, observe } from '../../../www/view/parts/column-plan.js';
+import { planLog, shownIndices } from '../../../www/viewer/parts/card-log.js';
+import { bySide, planCard, sidesOf } from '../../../www/viewer/parts/card-table.js';
+import { createSurvey, observe } from '../../../www/viewer/parts/column-plan.js';
 
 /** The room of a log beside Role and Term in a card of 290 px, and the scale of the page's font. */
 const ROOM = 11.1;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { countFlights, describeFlight, placeFlights, shareOf, tooFast } from '../../../www/view/picture/flights.js';
-import { clearShare, connectionsOf, cutLinks } from '../../../www/view/picture/ground.js';
-import { layOut } from '../../../www/view/picture/layout.js';
-import { sidesOf } from '../../../www/view/parts/sides.js';
-import { roleOf, colourOf } from '../../../www/view/picture/nodes.js';
+import { countFlights, describeFlight, placeFlights, shareOf, tooFast } from '../../../www/viewer/picture/flights.js';
+import { clearShare, connectionsOf, cutLinks } from '../../../www/viewer/picture/ground.js';
+import { layOut } from '../../../www/viewer/picture/layout.js';
+import { sidesOf } from '../../../www/viewer/parts/sides.js';
+import { roleOf, colourOf } from '../../../www/viewer/picture/nodes.js';
 
 const FRAME = { frame: 12, since: 11, rows: [{ name: 'a' }, { name: 'b' }] };
 const at = (x, y) => ({ x, y, isLabelAbove: false });

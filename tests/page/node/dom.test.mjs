@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keep, setAttribute } from '../../../www/view/dom.js';
+import { keep, setAttribute } from '../../../www/viewer/dom.js';
 
 /** A minimal fake element. */
 function element() {

@@ -9,7 +9,7 @@ import { chooseTables } from '../../../www/element/cards/table-series.js';
 import { remedyAt } from '../../../www/element/failure/remedy.js';
 import { explaining } from '../../../www/engine/explaining.js';
 import { placeOf } from '../../../www/text/chain.js';
-import { createSurvey, observe, planColumns } from '../../../www/view/parts/column-plan.js';
+import { createSurvey, observe, planColumns } from '../../../www/viewer/parts/column-plan.js';
 import { openLab } from '../../support/core.mjs';
 
 const VOTE_ONCE = readFileSync(new URL('../../scenarios/raft/r-vote-once.txt', import.meta.url), 'utf8');

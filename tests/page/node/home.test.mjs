@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { isNews } from '../../../www/element/cards/home-tables.js';
 import { offersOf } from '../../../www/element/actions/declared-offers.js';
-import { layOutRing } from '../../../www/view/picture/layout.js';
+import { layOutRing } from '../../../www/viewer/picture/layout.js';
 import { allHomes } from '../../../xtask/build/homes.mjs';
 import { allScenarios } from '../../../xtask/build/scenarios.mjs';
 import { allTours } from '../../../xtask/build/tours.mjs';

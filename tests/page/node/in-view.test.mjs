@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createInView } from '../../../www/view/parts/in-view.js';
+import { createInView } from '../../../www/viewer/parts/in-view.js';
 
 test('an off-screen row is rendered when it comes into view, or when the table is idle', ({ mock }) => {
   mock.timers.enable({ apis: ['setTimeout'] });

@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createMarks, eachAction } from '../../../www/run/time/marks.js';
 import { appended, nextTable, tablesToEnd } from '../../../www/run/time/tables.js';
-import { cardsInView } from '../../../www/view/cards/over-time.js';
-import { proseParts } from '../../../www/view/parts/prose.js';
-import { throughHubs } from '../../../www/view/picture/ground.js';
+import { cardsInView } from '../../../www/viewer/cards/strip.js';
+import { proseParts } from '../../../www/viewer/parts/prose.js';
+import { throughHubs } from '../../../www/viewer/picture/ground.js';
 import { openLab } from '../../support/core.mjs';
 
 test('only the cards in view and their neighbours are built, however many tables there are', () => {

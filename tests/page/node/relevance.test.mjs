@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chooseRows, neededNodes } from '../../../www/view/parts/relevance.js';
+import { chooseRows, neededNodes } from '../../../www/viewer/parts/relevance.js';
 
 const COLUMNS = ['role', 'term', 'log', 'commit', 'votes'].map((id) => ({ id, title: id, kind: 'text', rank: 1 }));
 const NAMES = Array.from({ length: 25 }, (_, node) => `n${node + 1}`);

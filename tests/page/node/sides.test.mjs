@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { offersOf } from '../../../www/element/actions/declared-offers.js';
-import { placeFlights } from '../../../www/view/picture/flights.js';
-import { DISC_SHARE, layOut, layOutRing, slotsFor } from '../../../www/view/picture/layout.js';
-import { sidesOf } from '../../../www/view/parts/sides.js';
-import { distanceTo, divide, isWithin, placeTitle } from '../../../www/view/picture/sides.js';
+import { placeFlights } from '../../../www/viewer/picture/flights.js';
+import { DISC_SHARE, layOut, layOutRing, slotsFor } from '../../../www/viewer/picture/layout.js';
+import { sidesOf } from '../../../www/viewer/parts/sides.js';
+import { distanceTo, divide, isWithin, placeTitle } from '../../../www/viewer/picture/sides.js';
 import { allHomes } from '../../../xtask/build/homes.mjs';
 
 /** In em: a table's card, the live card, a phone's card and a large screen's. */

@@ -7,12 +7,12 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { freshColumns, noteUsedColumns, shownColumns } from '../../../www/element/table/columns.js';
 import { drawnFrame, styledSetup } from '../../../www/engine/appearance.js';
-import { placeTree } from '../../../www/view/picture/tree.js';
-import { chipLabels } from '../../../www/view/parts/chip.js';
-import { createSurvey, observe, planColumns } from '../../../www/view/parts/column-plan.js';
-import { sideLabel } from '../../../www/view/picture/ground.js';
-import { rowGroups } from '../../../www/view/parts/row-groups.js';
-import { windowOf } from '../../../www/view/parts/sequence.js';
+import { placeTree } from '../../../www/viewer/picture/tree.js';
+import { chipLabels } from '../../../www/viewer/parts/chip.js';
+import { createSurvey, observe, planColumns } from '../../../www/viewer/parts/column-plan.js';
+import { sideLabel } from '../../../www/viewer/picture/ground.js';
+import { rowGroups } from '../../../www/viewer/parts/row-groups.js';
+import { windowOf } from '../../../www/viewer/parts/sequence.js';
 import { openLab } from '../../support/core.mjs';
 
 /** @param {string} name */

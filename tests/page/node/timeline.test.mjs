@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { pinsOf } from '../../../www/element/playback/timeline.js';
 import { axisOf, momentAt, positionOf } from '../../../www/run/time/axis.js';
 import { createOutages } from '../../../www/run/time/outages.js';
-import { placePins } from '../../../www/view/parts/pins.js';
-import { markAt } from '../../../www/view/bar/timeline.js';
+import { placePins } from '../../../www/viewer/parts/pins.js';
+import { markAt } from '../../../www/viewer/bar/timeline.js';
 
 /** Key moments at these times, ten frames apart. @param {number[]} timesMs */
 const marksAt = (timesMs) => timesMs.map((timeMs, index) => ({ frame: 10 * (index + 1), timeMs }));

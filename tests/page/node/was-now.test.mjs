@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareLists, listOf } from '../../../www/view/parts/was-now.js';
+import { compareLists, listOf } from '../../../www/viewer/parts/was-now.js';
 
 /** @param {string} before @param {string} now */
 function compared(before, now) {

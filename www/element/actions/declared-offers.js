@@ -15,7 +15,7 @@
  */
 
 import { leadingCell } from '../../run/request-defaults.js';
-import { ringOrder, slotsFor } from '../../view/picture/layout.js';
+import { ringOrder, slotsFor } from '../../viewer/picture/layout.js';
 
 /** @typedef {Pick<import('../../engine/messages.js').Frame, 'rows' | 'cuts'>} Cluster */
 

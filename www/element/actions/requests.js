@@ -6,7 +6,7 @@
 import { actionsIn } from '../../engine/script.js';
 import { piecesOf, takes } from '../../run/request-defaults.js';
 import { renderRequests } from '../../view/tools/requests.js';
-import { drawnColumns } from '../../view/table/state.js';
+import { drawnColumns } from '../../viewer/table/state.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/messages.js').ClientCall} ClientCall */

@@ -2,14 +2,14 @@
  * Feeds the picture of a card in Over time: a ring of nodes, or in a large cluster the tree of a broadcast.
  */
 
-import { resizeRing } from '../../view/picture/cluster.js';
-import { connectionsOf } from '../../view/picture/ground.js';
-import { slotsFor } from '../../view/picture/layout.js';
-import { edgesOf, layOutTree } from '../../view/picture/tree.js';
+import { resizeRing } from '../../viewer/picture/cluster.js';
+import { connectionsOf } from '../../viewer/picture/ground.js';
+import { slotsFor } from '../../viewer/picture/layout.js';
+import { edgesOf, layOutTree } from '../../viewer/picture/tree.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
-/** @typedef {import('../../view/picture/ground.js').Connection} Connection */
+/** @typedef {import('../../viewer/picture/ground.js').Connection} Connection */
 
 /** With more nodes than this, a picture has no space for closed connections. */
 const CLOSED_NODES_MAX = 9;
@@ -70,7 +70,7 @@ export function pictureOf(scene, { tables, explanation }, { table, plan, frame }
   const lines = shape
     ? edgesOf(tree?.nodes ?? [], names).filter(({ a, b }) => isUp(a) && isUp(b))
     : closedConnections(lab, frame, connectionsOf(links, rows));
-  /** @type {import('../../view/picture/cluster.js').ClusterData['arrange']} */
+  /** @type {import('../../viewer/picture/cluster.js').ClusterData['arrange']} */
   const arrange = shape && slots > RING_NODES_MAX ? (size) => layOutTree(shape.nodes, names, size) : undefined;
   return { ...common, lines, arrange };
 }

@@ -9,7 +9,7 @@ import { clockOf, isCounted } from '../scene.js';
 import { violationAt } from '../failure/violation.js';
 import { stepOf } from '../../run/play/step-number.js';
 import { grouped } from '../../text/format.js';
-import { cardColumns, indicesOf } from '../../view/parts/card-columns.js';
+import { cardColumns, indicesOf } from './card-columns.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/messages.js').Frame} Frame */

@@ -4,14 +4,14 @@ import { slotsOf, treeAt } from './card-picture.js';
 import { shownColumns } from '../table/columns.js';
 import { isInteractive, isStill } from '../scene.js';
 import { withoutPastMarks } from '../../run/failure/past-violation.js';
-import { NODES_MAX } from '../../view/picture/cluster.js';
-import { renderLiveCard } from '../../view/cards/live-card.js';
-import { liveColumns } from '../../view/parts/card-columns.js';
-import { asCard } from '../../view/parts/card-table.js';
-import { edgesOf } from '../../view/picture/tree.js';
+import { NODES_MAX } from '../../viewer/picture/cluster.js';
+import { renderLiveCard } from '../../viewer/cards/live-card.js';
+import { liveColumns } from './card-columns.js';
+import { asCard } from '../../viewer/parts/card-table.js';
+import { edgesOf } from '../../viewer/picture/tree.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
-/** @typedef {import('../../view/cards/live-card.js').LiveData} LiveData */
+/** @typedef {import('../../viewer/cards/live-card.js').LiveData} LiveData */
 
 /** How many recent messages to fetch. */
 const MESSAGES = 40;

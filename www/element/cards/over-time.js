@@ -11,15 +11,15 @@ import { drawLiveCard } from './live-card.js';
 import { isInteractive, showsTrace } from '../scene.js';
 import { isUnrecorded } from './table-series.js';
 import { stopsOf } from '../../run/play/stops.js';
-import { renderCaption } from '../../view/cards/caption.js';
-import { NODES_MAX, renderCluster } from '../../view/picture/cluster.js';
-import { h } from '../../view/dom.js';
+import { renderCaption } from '../../viewer/cards/caption.js';
+import { NODES_MAX, renderCluster } from '../../viewer/picture/cluster.js';
+import { h } from '../../viewer/dom.js';
 import { addMistake } from '../../view/failure/explanation.js';
-import { renderHealthReason } from '../../view/cards/health.js';
-import { closeOverTime, renderOverTime } from '../../view/cards/over-time.js';
-import { asCard } from '../../view/parts/card-table.js';
-import { renderTable } from '../../view/table/parts-table.js';
-import { renderRequestLine } from '../../view/cards/request-line.js';
+import { renderHealthReason } from '../../viewer/cards/health.js';
+import { closeOverTime, renderOverTime } from '../../viewer/cards/strip.js';
+import { asCard } from '../../viewer/parts/card-table.js';
+import { renderTable } from '../../viewer/table/parts-table.js';
+import { renderRequestLine } from '../../viewer/cards/request-line.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('./card-plan.js').Tables} Tables */
@@ -93,7 +93,7 @@ export function drawOverTime(scene) {
   );
 }
 
-/** @param {Scene} scene @param {Tables} series @returns {import('../../view/cards/over-time.js').CardsData} */
+/** @param {Scene} scene @param {Tables} series @returns {import('../../viewer/cards/strip.js').CardsData} */
 export function cardsData(scene, series) {
   const { shown, model } = scene;
   // An assertion can fail at a frame that already has its table.
@@ -119,8 +119,8 @@ export function cardsData(scene, series) {
  * @param {Scene} scene
  * @param {Tables} series
  * @param {number} index
- * @param {import('../../view/cards/over-time.js').CardHosts} hosts
- * @returns {import('../../view/cards/over-time.js').Card}
+ * @param {import('../../viewer/cards/strip.js').CardHosts} hosts
+ * @returns {import('../../viewer/cards/strip.js').Card}
  */
 function fillCard(scene, series, index, hosts) {
   const { lab, shown } = scene;
@@ -135,7 +135,7 @@ function fillCard(scene, series, index, hosts) {
     scene.send(isMenu ? { do: 'table-node', node: command.node, frame: table.frame } : command);
   };
 
-  /** @type {import('../../view/cards/over-time.js').Card['drawTable']} */
+  /** @type {import('../../viewer/cards/strip.js').Card['drawTable']} */
   const drawTable = (nodes) =>
     renderTable(hosts.table, asCard({ ...still, ...preferences, frame: marked, nodes }, sides), send);
   const picture = hosts.picture && pictureOf(scene, series, card);

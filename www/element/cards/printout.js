@@ -2,8 +2,8 @@
 
 import { cardsData } from './over-time.js';
 import { stopsOf } from '../../run/play/stops.js';
-import { renderPrintout } from '../../view/cards/printout.js';
-import { h } from '../../view/dom.js';
+import { renderPrintout } from '../../viewer/cards/printout.js';
+import { h } from '../../viewer/dom.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 

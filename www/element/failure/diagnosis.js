@@ -3,7 +3,7 @@
  */
 
 import { clock } from '../../text/format.js';
-import { h, onPress } from '../../view/dom.js';
+import { h, onPress } from '../../viewer/dom.js';
 
 /**
  * The field `failure` of a sources.json.
@@ -44,7 +44,7 @@ export function drawDiagnosis({ lab, layout, model, shown, send }, diagnosis) {
   return isShown;
 }
 
-/** @param {Diagnosis} diagnosis @param {import('../../view/dom.js').Send} send */
+/** @param {Diagnosis} diagnosis @param {import('../../view/commands.js').Send} send */
 function cardOf({ frame: failure, traceHeading, trace }, send) {
   const items = trace.map(({ frame, timeMs, text }) => {
     const look = { type: 'button', class: 'chain-time', title: 'Go there' };

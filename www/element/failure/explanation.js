@@ -10,7 +10,7 @@ import { isEmbeddedStory } from '../scene.js';
 import { isAssertionAt, mainFailureOf } from '../../run/time/marks.js';
 import { stopsOf } from '../../run/play/stops.js';
 import { hasSteps, placeOf } from '../../text/chain.js';
-import { once, show } from '../../view/dom.js';
+import { once, show } from '../../viewer/dom.js';
 import { renderExplanation } from '../../view/failure/explanation.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */

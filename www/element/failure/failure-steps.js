@@ -10,9 +10,9 @@ import { violationAt } from './violation.js';
 import { stepOf } from '../../run/play/step-number.js';
 import { grouped } from '../../text/format.js';
 import { placeWords, stepRows, withFailure } from '../../text/step-text.js';
-import { fetchCss, lazySheet } from '../../view/css.js';
-import { renderTable } from '../../view/table/parts-table.js';
-import { drawnColumns } from '../../view/table/state.js';
+import { fetchCss, lazySheet } from '../../viewer/css.js';
+import { renderTable } from '../../viewer/table/parts-table.js';
+import { drawnColumns } from '../../viewer/table/state.js';
 import { renderSteps } from '../../view/failure/step-list.js';
 import { addendumOf } from '../../view/failure/violation.js';
 

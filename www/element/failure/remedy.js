@@ -69,7 +69,7 @@ export function remedyAt(scene, frame, proven) {
 /**
  * @param {string[]} kept - script lines that the shown branch has already
  * @param {string[]} lines
- * @returns {import('../../view/dom.js').Command}
+ * @returns {import('../../view/commands.js').Command}
  */
 function replaying(kept, lines) {
   return { do: 'replay-with', lines: [...kept, ...lines], name: lines.join(', ') };
@@ -95,7 +95,7 @@ function replayingAgain({ lab, model: { marks } }, lines) {
  * A replay from the start would lose the user's actions. If one of them disabled the rule, replay without that one.
  * @param {Scene} scene
  * @param {string[]} lines - script lines that enable rules
- * @returns {import('../../view/dom.js').Command | null}
+ * @returns {import('../../view/commands.js').Command | null}
  */
 function undoing({ lab, model: { marks } }, lines) {
   const line = lines.length === 1 ? `rule ${lab.parseAction(lines[0] ?? '').subject} off` : undefined;

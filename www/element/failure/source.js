@@ -9,8 +9,8 @@ import { mainFailureOf } from '../../run/time/marks.js';
 import { stepOf } from '../../run/play/step-number.js';
 import { grouped } from '../../text/format.js';
 import { filesOf, marksOf, placeFinder } from '../../text/places.js';
-import { fetchCss, lazySheet } from '../../view/css.js';
-import { h, setAttribute, show } from '../../view/dom.js';
+import { fetchCss, lazySheet } from '../../viewer/css.js';
+import { h, setAttribute, show } from '../../viewer/dom.js';
 import { placeButton, renderSource } from '../../view/failure/source.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */

@@ -2,7 +2,7 @@
  * Maps key presses inside the element to commands. A focused control keeps the keys that it handles itself.
  */
 
-/** @typedef {import('../../view/dom.js').PageCommand} PageCommand */
+/** @typedef {import('../../view/commands.js').PageCommand} PageCommand */
 
 /**
  * @typedef {object} Press

@@ -14,7 +14,7 @@ import { note } from '../view-state.js';
 
 /**
  * The detail of a `lab-command` event: a command from the host page. The element sets `done`.
- * @typedef {{command: import('../../view/dom.js').Command, done?: Promise<void>}} Asked
+ * @typedef {{command: import('../../view/commands.js').Command, done?: Promise<void>}} Asked
  */
 
 /** Widths at which style/responsive.css changes the layout. */

@@ -9,7 +9,7 @@ import { FOLLOW } from '../../run/play/playback.js';
 import { stepOf } from '../../run/play/step-number.js';
 import { stopsOf } from '../../run/play/stops.js';
 import { SPEEDS, clock, grouped, rateWords, speedWords } from '../../text/format.js';
-import { show } from '../../view/dom.js';
+import { show } from '../../viewer/dom.js';
 import { renderPlayer } from '../../view/bar/player.js';
 import { renderViewMenu } from '../../view/bar/view-menu.js';
 

@@ -3,7 +3,7 @@
  */
 
 import { stopTimeMs } from '../../run/time/moment.js';
-import { hasNewLeader } from '../../view/picture/cluster.js';
+import { hasNewLeader } from '../../viewer/picture/cluster.js';
 
 /** @import { Needs } from '../needs.js' */
 

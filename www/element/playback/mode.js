@@ -1,7 +1,7 @@
 /** Says whether the shown frame is simulated or real-time, and offers the way to the other. */
 
 import { isInteractive } from '../scene.js';
-import { button, h, keep, setAttribute, show } from '../../view/dom.js';
+import { button, h, keep, setAttribute, show } from '../../viewer/dom.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 

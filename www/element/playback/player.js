@@ -54,7 +54,7 @@ export function createPlayer({ lab, exclusive, shown, playback, walk, reflection
       await aim(goal, until);
       play();
     },
-    /** @param {import('../../view/dom.js').Pause} pause @param {boolean} isOn */
+    /** @param {import('../../view/commands.js').Pause} pause @param {boolean} isOn */
     async pauseOn(pause, isOn) {
       if (isOn) shown.pauses.add(pause);
       else shown.pauses.delete(pause);

@@ -1,6 +1,6 @@
 /** In the present of a real-time cluster, disables the controls for what only the simulator can do, and says why. */
 
-import { commandOf, setAttribute } from '../../view/dom.js';
+import { commandOf, setAttribute } from '../../viewer/dom.js';
 
 /** @import { Follower } from '../../engine/messages.js' */
 

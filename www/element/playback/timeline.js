@@ -7,14 +7,14 @@ import { clockOf, isInteractive, isTimeless, placeOf } from '../scene.js';
 import { axisOf, momentAt, positionOf } from '../../run/time/axis.js';
 import { createOutages } from '../../run/time/outages.js';
 import { MARKS } from '../../text/format.js';
-import { renderTimeline } from '../../view/bar/timeline.js';
+import { renderTimeline } from '../../viewer/bar/timeline.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/messages.js').Branch} Branch */
 /** @typedef {import('../../engine/messages.js').Mark} Mark */
-/** @typedef {import('../../view/bar/timeline.js').Pin} Pin */
+/** @typedef {import('../../viewer/bar/timeline.js').Pin} Pin */
 /** @typedef {{frame: number, label?: string | undefined, number?: number}} Numbered */
-/** @typedef {Pick<import('../../view/bar/timeline.js').TimelineData, 'scale' | 'place' | 'momentAt' | 'marks'>} Scale */
+/** @typedef {Pick<import('../../viewer/bar/timeline.js').TimelineData, 'scale' | 'place' | 'momentAt' | 'marks'>} Scale */
 
 /** Minimum span of an open-ended run, so that the playhead does not race during the first seconds. */
 const STORY_MIN_MS = 10_000;
@@ -165,7 +165,7 @@ function spanOf(storyMs, recordedMs) {
 /**
  * The branches that were not deleted, each with the moment at which it diverges from the shown one.
  * @param {Scene} scene
- * @returns {import('../../view/bar/timeline.js').Lane[]}
+ * @returns {import('../../viewer/bar/timeline.js').Lane[]}
  */
 function branchesOf({ model: { status }, shown, forks }) {
   /** @param {number | null} id @returns {Branch[]} the branch and its ancestors */

@@ -2,7 +2,7 @@
  * The "Open in the lab" link, which opens the current run, branch and frame on the full lab page.
  */
 
-import { setAttribute, show } from '../../view/dom.js';
+import { setAttribute, show } from '../../viewer/dom.js';
 
 /** @import { Needs } from '../needs.js' */
 

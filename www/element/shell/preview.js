@@ -3,7 +3,7 @@
  */
 
 import { isOnDarkPage } from './backdrop.js';
-import { fetchCss, lazySheet } from '../../view/css.js';
+import { fetchCss, lazySheet } from '../../viewer/css.js';
 
 /** @typedef {import('../../text/tables.js').Cells & {title: string, sentence: string}} Preview */
 

@@ -2,7 +2,7 @@
  * Publishes the lab's state through the element's attributes and events, the ARIA live region and the URL.
  */
 
-import { setAttribute } from '../../view/dom.js';
+import { setAttribute } from '../../viewer/dom.js';
 import { count } from '../../text/format.js';
 
 /** Debounce delay for screen reader announcements and URL updates. */

@@ -16,7 +16,7 @@ const LOOK_PARTS = {
   'lab-page': 'labPage',
 };
 /** Maps values of the `view` attribute to tabs. */
-/** @type {Record<string, import('../../view/dom.js').Tab>} */
+/** @type {Record<string, import('../../view/commands.js').Tab>} */
 const VIEWS = {
   table: 'state',
   'over-time': 'over-time',

@@ -3,7 +3,7 @@
  */
 
 import { renderColumns } from '../../view/table/columns.js';
-import { drawnColumns } from '../../view/table/state.js';
+import { drawnColumns } from '../../viewer/table/state.js';
 
 /** @param {import('../scene.js').Scene} scene */
 export function drawColumnMenu(scene) {

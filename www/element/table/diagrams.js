@@ -3,10 +3,10 @@
  */
 
 import { isSplit } from '../scene.js';
-import { fetchCss, lazySheet } from '../../view/css.js';
+import { fetchCss, lazySheet } from '../../viewer/css.js';
 import { renderDiagrams } from '../../view/table/diagrams.js';
-import { h } from '../../view/dom.js';
-import { cueScrolling } from '../../view/parts/scroll-cue.js';
+import { h } from '../../viewer/dom.js';
+import { cueScrolling } from '../../viewer/parts/scroll-cue.js';
 
 export const loadStyle = lazySheet(() => fetchCss(import.meta.url, '../style/diagrams.css'));
 

@@ -3,7 +3,7 @@
  */
 
 import { clockOf, isInteractive, isStill, placeOf } from '../scene.js';
-import { NODES_MAX, renderCluster } from '../../view/picture/cluster.js';
+import { NODES_MAX, renderCluster } from '../../viewer/picture/cluster.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 

@@ -7,7 +7,7 @@ import { loadedDiagrams, loadedExplanation, loadedPanes } from '../load-parts.js
 import { clockOf, isInteractive, placeOf, showsTrace, sinceOf } from '../scene.js';
 import { stopsOf } from '../../run/play/stops.js';
 import { count } from '../../text/format.js';
-import { renderState } from '../../view/table/state.js';
+import { renderState } from '../../viewer/table/state.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 

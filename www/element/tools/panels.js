@@ -14,7 +14,7 @@ import { clock, left } from '../../text/format.js';
 import { renderChecks } from '../../view/tools/checks.js';
 import { renderChoices } from '../../view/tools/choices.js';
 import { renderCommonRules } from '../../view/tools/common-rules.js';
-import { setAttribute, setText, show } from '../../view/dom.js';
+import { setAttribute, setText, show } from '../../viewer/dom.js';
 import { renderFaults } from '../../view/tools/faults.js';
 import { renderLadder } from '../../view/tools/ladder.js';
 import { linkOptions, renderLinks } from '../../view/tools/links.js';

@@ -18,7 +18,7 @@ import {
   extractFaults,
 } from '../../run/play/random-faults.js';
 import { clock, count, left } from '../../text/format.js';
-import { h, setText, show } from '../../view/dom.js';
+import { h, setText, show } from '../../viewer/dom.js';
 import { KINDS, createSearchResult } from '../../view/failure/search-result.js';
 
 /**

@@ -14,8 +14,8 @@ import { ofOriginal } from '../../text/about.js';
 import { rulesOf, rulesOff } from '../../text/enabled-rules.js';
 import { count } from '../../text/format.js';
 import { renderAbout } from '../../view/about.js';
-import { fetchCss, lazySheet } from '../../view/css.js';
-import { h, icon, once, setAttribute, show } from '../../view/dom.js';
+import { fetchCss, lazySheet } from '../../viewer/css.js';
+import { h, icon, once, setAttribute, show } from '../../viewer/dom.js';
 import { renderNodeMenu } from '../../view/tools/node-menu.js';
 
 export { createOffers } from '../actions/offers.js';

@@ -3,7 +3,7 @@
  */
 
 import { answersAt } from '../../text/lessons.js';
-import { h, once, show } from '../../view/dom.js';
+import { h, once, show } from '../../viewer/dom.js';
 
 /**
  * @param {import('../../element.js').ConsensusLab} element

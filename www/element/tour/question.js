@@ -3,8 +3,8 @@
  * on the node or the cell that it names. Answers stay in the card: nothing is sent anywhere.
  */
 
-import { fetchCss, lazySheet } from '../../view/css.js';
-import { h, once, setAttribute, show } from '../../view/dom.js';
+import { fetchCss, lazySheet } from '../../viewer/css.js';
+import { h, once, setAttribute, show } from '../../viewer/dom.js';
 
 /** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../../engine/messages.js').Chapter} Chapter */

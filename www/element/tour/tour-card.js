@@ -13,14 +13,14 @@ import { holdsNow, stopTimeMs, toMoment } from '../../run/time/moment.js';
 import { labelledAnswer } from '../../run/failure/stored-answer.js';
 import { turnOf } from '../../run/guides/tour.js';
 import { changesOf, onlyPlays, placeInTour, playsToEnd } from '../../run/guides/tour-progress.js';
-import { h, setText, show } from '../../view/dom.js';
+import { h, setText, show } from '../../viewer/dom.js';
 import { compareWith, drawGuide, guideCard, isAtOnce, sendCommand, showColumns } from '../../view/guide.js';
 
 /** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../../engine/messages.js').Chapter} Chapter */
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('../../engine/messages.js').Tour} Tour */
-/** @typedef {import('../../view/dom.js').Tab} Tab */
+/** @typedef {import('../../view/commands.js').Tab} Tab */
 
 /** The speed for a stretch in which little happens: to the end of a scenario, or longer than `FOLLOWED_MAX_MS`. */
 const FAST = 4;

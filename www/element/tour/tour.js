@@ -8,8 +8,8 @@ import { withTimeout } from '../../engine/engine-error.js';
 import { loadEngine, notFound, wantedScript } from '../../run/open.js';
 import { chapterIndex, findTour, guideAddress, splitAddress } from '../../run/address.js';
 import { scriptOf } from '../../run/guides/chapter.js';
-import { fetchCss, lazySheet } from '../../view/css.js';
-import { setAttribute } from '../../view/dom.js';
+import { fetchCss, lazySheet } from '../../viewer/css.js';
+import { setAttribute } from '../../viewer/dom.js';
 
 /** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../../engine/messages.js').Tour} Tour */

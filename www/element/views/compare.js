@@ -9,7 +9,7 @@ import { violatedAt } from '../failure/violation.js';
 import { contrastsOf, firstVisible, inEach, stepsOf } from '../../run/failure/comparison.js';
 import { clock } from '../../text/format.js';
 import { renderCompare, splitStep } from '../../view/failure/compare.js';
-import { show } from '../../view/dom.js';
+import { show } from '../../viewer/dom.js';
 
 /** @import { Needs } from '../needs.js' */
 

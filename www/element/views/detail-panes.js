@@ -9,7 +9,7 @@ import { insertStyle } from '../style.js';
 import { keysUpTo } from '../../run/time/marks.js';
 import { count } from '../../text/format.js';
 import { renderClients } from '../../view/events/clients.js';
-import { fetchCss } from '../../view/css.js';
+import { fetchCss } from '../../viewer/css.js';
 import { renderMessages } from '../../view/events/messages.js';
 import { renderRelations } from '../../view/relations.js';
 import { renderSpaceTime } from '../../view/events/space-time.js';
@@ -37,7 +37,7 @@ export const loadDetailStyle = () =>
     fetchCss(import.meta.url, '../style/clients.css', '../style/space-time.css', '../style/compare.css'),
   );
 
-/** @type {Partial<Record<import('../../view/dom.js').Tab, (scene: Scene) => void>>} */
+/** @type {Partial<Record<import('../../view/commands.js').Tab, (scene: Scene) => void>>} */
 export const PANES = {
   relations: (scene) => {
     const { lab, layout, shown, model, send } = scene;

@@ -4,7 +4,7 @@
 
 import { clockOf, isOffered, lookOf } from '../scene.js';
 import { keysUpTo } from '../../run/time/marks.js';
-import { button, keep, setAttribute, show } from '../../view/dom.js';
+import { button, keep, setAttribute, show } from '../../viewer/dom.js';
 import { renderLogs } from '../../view/events/logs.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */

@@ -7,7 +7,7 @@ import { note } from '../view-state.js';
 import { findNext } from '../../run/time/moment.js';
 import { clockOf } from '../scene.js';
 import { count } from '../../text/format.js';
-import { h, icon, setText, show } from '../../view/dom.js';
+import { h, icon, setText, show } from '../../viewer/dom.js';
 
 /**
  * @typedef {import('../needs.js').Needs<'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'walk' | 'drawing' |
@@ -75,7 +75,7 @@ function formOf(popover) {
     autocomplete: 'off',
     spellcheck: 'false',
   });
-  const iconButton = (/** @type {import('../../view/dom.js').IconName} */ name, /** @type {string} */ label) =>
+  const iconButton = (/** @type {import('../../viewer/dom.js').IconName} */ name, /** @type {string} */ label) =>
     h('button', { type: 'button', class: 'quiet', 'aria-label': label }, icon(name));
   const back = iconButton('back', 'previous match');
   const forward = iconButton('forward', 'next match');

@@ -4,7 +4,7 @@
 
 import { openLab } from '../../engine/lab.js';
 import { hasSteps, placeOf } from '../../text/chain.js';
-import { h } from '../../view/dom.js';
+import { h } from '../../viewer/dom.js';
 
 /**
  * A section that fills itself once the chain is known. It stays empty for a result that violates nothing. Where no rule

@@ -3,7 +3,7 @@
 import { describeSwitches } from '../../text/counterexample.js';
 import { rulesOff } from '../../text/enabled-rules.js';
 import { list } from '../../text/format.js';
-import { h, setText, show } from '../../view/dom.js';
+import { h, setText, show } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').Setup} Setup */
 /** @typedef {import('../../engine/messages.js').SearchQuery} SearchQuery */

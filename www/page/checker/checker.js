@@ -15,7 +15,7 @@ import {
   describeAlternatives,
 } from '../../text/checker.js';
 import { describeSwitches } from '../../text/counterexample.js';
-import { h, setText, show } from '../../view/dom.js';
+import { h, setText, show } from '../../viewer/dom.js';
 import { createSearchResult } from '../../view/failure/search-result.js';
 import { renderChainOf } from './checker-chain.js';
 import { createForm } from './checker-form.js';

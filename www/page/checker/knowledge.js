@@ -5,7 +5,7 @@
 
 import { startSearch } from '../../engine/checker.js';
 import { doubtWords, factWords, knowledgeWords } from '../../text/checker.js';
-import { h, setText } from '../../view/dom.js';
+import { h, setText } from '../../viewer/dom.js';
 
 /** Debounce delay before a frame is searched. */
 const REST_MS = 250;

@@ -4,7 +4,7 @@
 
 import { pageCore } from '../runs/core-query.js';
 import { count } from '../../text/format.js';
-import { h, setText } from '../../view/dom.js';
+import { h, setText } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').Diagnostic} Diagnostic */
 

@@ -4,7 +4,7 @@
 
 import { followMission, missionOf, panelFor, starsFor } from '../../run/guides/mission.js';
 import { doneWords, foundWords, hintsOf, scoreWords, starWords } from '../../text/missions.js';
-import { h, setText, show } from '../../view/dom.js';
+import { h, setText, show } from '../../viewer/dom.js';
 import { drawGuide, guideCard, sendCommand } from '../../view/guide.js';
 
 export { missionScript } from '../../run/guides/mission.js';

@@ -2,8 +2,8 @@
  * The presenter's notes window. It shows the reasons for the current step, the next step and the elapsed time.
  */
 
-import { fetchCss } from '../../view/css.js';
-import { h, setText } from '../../view/dom.js';
+import { fetchCss } from '../../viewer/css.js';
+import { h, setText } from '../../viewer/dom.js';
 
 /** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
 

@@ -9,7 +9,7 @@ import { homePart, loadHomes } from './screen.js';
 import { inRun } from '../in-run.js';
 import { OWN, isHome } from '../runs/runs.js';
 import { entryOf, setScreen } from '../runs/screens.js';
-import { setText, show } from '../../view/dom.js';
+import { setText, show } from '../../viewer/dom.js';
 
 /** @typedef {import('../../element/actions/declared-offers.js').Home} Home */
 

@@ -1,7 +1,7 @@
 /** Loads what the protocols declare for the page, and draws the links to stories below a run. */
 
 import { byId } from '../by-id.js';
-import { h, once, setAttribute } from '../../view/dom.js';
+import { h, once, setAttribute } from '../../viewer/dom.js';
 
 /** @typedef {import('../../element/actions/declared-offers.js').Home} Home */
 

@@ -5,7 +5,7 @@
 
 import { plain, search } from './library.js';
 import { placeSheet } from '../appearance.js';
-import { h, setAttribute, setText, show } from '../../view/dom.js';
+import { h, setAttribute, setText, show } from '../../viewer/dom.js';
 
 /**
  * `search` is extra searchable text, and `rules` the related rules. `isOpen` marks an open run, which can be discarded.

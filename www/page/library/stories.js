@@ -12,7 +12,7 @@ import { BROKEN } from '../runs/routes.js';
 import { hasWork } from '../runs/runs.js';
 import { entryOf, screenOf, setScreen } from '../runs/screens.js';
 import { loadEngine, messageOf } from '../../run/open.js';
-import { setAttribute, setText, show } from '../../view/dom.js';
+import { setAttribute, setText, show } from '../../viewer/dom.js';
 
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'undo' | 'warn'>} Page */
 /** @typedef {import('../../element/actions/declared-offers.js').Home} Home */

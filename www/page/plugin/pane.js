@@ -1,6 +1,6 @@
 /** The pane beside the run: the verdict and the search above the code, and messages and further buttons below it. */
 
-import { h, setAttribute, setText, show } from '../../view/dom.js';
+import { h, setAttribute, setText, show } from '../../viewer/dom.js';
 import { SIGNS, createSearchResult } from '../../view/failure/search-result.js';
 import { inBundle } from './bundle.js';
 

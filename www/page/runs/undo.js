@@ -2,7 +2,7 @@
 
 import { inRun } from '../in-run.js';
 import { hasWork } from './runs.js';
-import { show } from '../../view/dom.js';
+import { show } from '../../viewer/dom.js';
 
 /** @typedef {import('./runs.js').Run} Run */
 

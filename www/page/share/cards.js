@@ -8,10 +8,10 @@ import { describeCard } from '../../element/cards/card-plan.js';
 import { nameOf } from '../../element/scene.js';
 import { recordStops } from '../../run/play/stops.js';
 import { appended, tablesToEnd } from '../../run/time/tables.js';
-import { cardColumns } from '../../view/parts/card-columns.js';
-import { inOrder } from '../../view/parts/column-plan.js';
-import { failingNode } from '../../view/parts/failing.js';
-import { connectionsOf, throughHubs } from '../../view/picture/ground.js';
+import { cardColumns } from '../../element/cards/card-columns.js';
+import { inOrder } from '../../viewer/parts/column-plan.js';
+import { failingNode } from '../../viewer/parts/failing.js';
+import { connectionsOf, throughHubs } from '../../viewer/picture/ground.js';
 
 /** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../../element/scene.js').Scene} Scene */

@@ -1,6 +1,6 @@
 /** Saves a text as a file on the user's machine. */
 
-import { h } from '../../view/dom.js';
+import { h } from '../../viewer/dom.js';
 
 /** @param {string} text @param {string} name @param {string} type - the media type */
 export function download(text, name, type) {

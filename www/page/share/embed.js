@@ -14,7 +14,7 @@ import { mostImportant } from '../../text/slides.js';
 import { escaped, toEmbed } from '../../text/tables.js';
 import { minorMarks } from './slides.js';
 import { createStoryField } from './story-field.js';
-import { h, setAttribute, setText } from '../../view/dom.js';
+import { h, setAttribute, setText } from '../../viewer/dom.js';
 
 /** @typedef {Parameters<typeof toEmbed>[0]} Embedded */
 /** @typedef {Pick<Embedded, 'frame' | 'table' | 'link'>} Figure */

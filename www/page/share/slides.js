@@ -5,8 +5,8 @@
 import { mostImportant } from '../../text/slides.js';
 import { clockOf } from '../../element/scene.js';
 import { count } from '../../text/format.js';
-import { hasNewLeader } from '../../view/picture/cluster.js';
-import { h, setText } from '../../view/dom.js';
+import { hasNewLeader } from '../../viewer/picture/cluster.js';
+import { h, setText } from '../../viewer/dom.js';
 
 /** How many moments are listed, and how many are preselected. */
 const [OFFERED_MAX, CHOSEN_MAX] = [60, 20];

@@ -6,7 +6,7 @@
 import { crc32 } from '../../engine/crc32.js';
 import { messageOf } from '../../run/open.js';
 import { warningsOf } from '../../run/time/written-tables.js';
-import { h, setText } from '../../view/dom.js';
+import { h, setText } from '../../viewer/dom.js';
 import { listDrafts, saveDraft } from '../storage/drafts.js';
 import { cardsSvg } from './cards.js';
 import { withLab, writeStory } from './story-script.js';

@@ -2,12 +2,12 @@
  * The help panel: keyboard shortcuts, and the icons of key moments.
  */
 
-import { h, icon, menuHead } from '../dom.js';
+import { h, icon, menuHead } from '../../viewer/dom.js';
 
 /**
  * @param {HTMLElement} host
  * @param {{keys: {keys: string, words: string}[], marks: {shape: string, word: string, kind: string}[]}} data
- * @param {import('../dom.js').Send} send
+ * @param {import('../commands.js').Send} send
  */
 export function renderHelp(host, { keys, marks }, send) {
   host.replaceChildren(
@@ -30,7 +30,7 @@ export function renderHelp(host, { keys, marks }, send) {
       'ul',
       { class: 'mark-list' },
       ...marks.map(({ shape, word, kind }) =>
-        h('li', { class: `mark-${kind}` }, icon(/** @type {import('../dom.js').IconName} */ (shape)), word),
+        h('li', { class: `mark-${kind}` }, icon(/** @type {import('../../viewer/dom.js').IconName} */ (shape)), word),
       ),
     ),
   );

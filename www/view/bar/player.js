@@ -2,9 +2,9 @@
  * The controls around the time line: Back, Forward, Play, the clock and the button of the View menu.
  */
 
-import { button, h, icon, onPress, setAttribute, setText, show } from '../dom.js';
+import { button, h, icon, onPress, setAttribute, setText, show } from '../../viewer/dom.js';
 
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 /** @typedef {ReturnType<typeof createPlayerParts>} PlayerParts */
 
 /**
@@ -15,7 +15,7 @@ import { button, h, icon, onPress, setAttribute, setText, show } from '../dom.js
  * @property {boolean} isStrip - Back and Forward scroll the cards
  * @property {boolean} hasNow - the cards end in a live one
  * @property {boolean} isAtNow - no earlier table is selected
- * @property {import('../dom.js').PageCommand} pause - what Pause does
+ * @property {import('../commands.js').PageCommand} pause - what Pause does
  * @property {'key' | 'all'} unit
  * @property {string} pace - "slow motion 1/45"; '' at a constant speed
  * @property {string} time - the clock's first line: "4.12 s"; '' for no clock

@@ -2,13 +2,13 @@
  * The View menu: the views of a run, its columns, and how it is played.
  */
 
-import { button, checkbox, h, keep, onPress, setAttribute, setText, show } from '../dom.js';
+import { button, checkbox, h, keep, onPress, setAttribute, setText, show } from '../../viewer/dom.js';
 
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /**
  * @typedef {object} ViewMenuData
- * @property {{id: import('../dom.js').Tab, title: string, isShown: boolean}[]} views
+ * @property {{id: import('../commands.js').Tab, title: string, isShown: boolean}[]} views
  * @property {boolean} hasColumns
  * @property {string} otherTables - the title of the switch between the main tables and all; '' if there is no choice
  * @property {'key' | 'all'} unit
@@ -60,7 +60,7 @@ export function renderViewMenu(host, data, send) {
 
 /** @param {HTMLElement} host @param {Send} send */
 function build(host, send) {
-  /** @param {import('../dom.js').PageCommand} command @param {string} name @param {string} [text] */
+  /** @param {import('../commands.js').PageCommand} command @param {string} name @param {string} [text] */
   const offer = (command, name, text) => button(send, command, { class: `offer ${name}`, text });
   const segment = (/** @type {'key' | 'all'} */ unit, /** @type {string} */ text) =>
     button(send, { do: 'unit', unit }, { 'data-unit': unit, text });

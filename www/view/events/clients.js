@@ -3,11 +3,11 @@
  * explains the answers. The axis counts frames, because by the clock most requests are too short to show overlaps.
  */
 
-import { button, h, icon, keep, once, setText } from '../dom.js';
+import { button, h, icon, keep, once, setText } from '../../viewer/dom.js';
 import { pageOf } from '../parts/calls-page.js';
 
 /** @typedef {import('../../engine/messages.js').ClientCall} ClientCall */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 /** @typedef {{first: number, last: number}} Span - the frames at the ends of the axis */
 
 /**

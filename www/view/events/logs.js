@@ -2,11 +2,11 @@
  * The list of events: one row per step, each linking to its frame. It has the notable steps, or all, or those of a node.
  */
 
-import { button, h, icon, keep, onPress, setAttribute, setText, show } from '../dom.js';
+import { button, h, icon, keep, onPress, setAttribute, setText, show } from '../../viewer/dom.js';
 import { renderNodeFilter } from '../parts/node-filter.js';
 
 /** @typedef {import('../../engine/messages.js').StoryLine} StoryLine */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /**
  * @typedef {object} LogsData
@@ -20,7 +20,7 @@ import { renderNodeFilter } from '../parts/node-filter.js';
  * @property {string} node - the node to filter by; '' for all
  * @property {{node: number, name: string}[]} nodes
  * @property {(timeMs: number) => string} clock
- * @property {(kind: StoryLine['mark']) => {shape: import('../dom.js').IconName, word: string} | null} look
+ * @property {(kind: StoryLine['mark']) => {shape: import('../../viewer/dom.js').IconName, word: string} | null} look
  */
 
 /**

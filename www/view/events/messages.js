@@ -3,10 +3,10 @@
  * duplicated or delivered.
  */
 
-import { button, h, icon, keep, once, setAttribute, setText } from '../dom.js';
+import { button, h, icon, keep, once, setAttribute, setText } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').Message} Message */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /**
  * @typedef {object} MessagesData
@@ -19,7 +19,7 @@ import { button, h, icon, keep, once, setAttribute, setText } from '../dom.js';
 /** The delay that one click adds. */
 const DELAY = '2s';
 
-/** @type {Record<Message['fate'], import('../dom.js').IconName>} */
+/** @type {Record<Message['fate'], import('../../viewer/dom.js').IconName>} */
 const SIGNS = { 'in flight': 'arrow', delivered: 'tick', lost: 'cross', waiting: 'pause' };
 
 /** A payload longer than `WORDS_MAX` characters is truncated to `WORDS_SHOWN` until it is expanded. */

@@ -3,12 +3,12 @@
  * frames up to the current one. The frame list beside it and the Messages view hold the same information as text.
  */
 
-import { button, h, keep, onPress, once, setAttribute, setText, show, svg } from '../dom.js';
+import { button, h, keep, onPress, once, setAttribute, setText, show, svg } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').Message} Message */
 /** @typedef {import('../../engine/messages.js').StoryLine} StoryLine */
 /** @typedef {import('../../engine/messages.js').Row} Row */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /**
  * A change of a node's status in a frame.

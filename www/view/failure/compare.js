@@ -3,14 +3,14 @@
  * which they differ. A counterexample is shown this way, with its rule off and on.
  */
 
-import { renderCaption } from '../cards/caption.js';
-import { renderCluster } from '../picture/cluster.js';
-import { button, h, icon, keep, onPress, setAttribute, setText, show } from '../dom.js';
+import { renderCaption } from '../../viewer/cards/caption.js';
+import { renderCluster } from '../../viewer/picture/cluster.js';
+import { button, h, icon, keep, onPress, setAttribute, setText, show } from '../../viewer/dom.js';
 import { describeCuts } from '../parts/cuts.js';
-import { renderTable } from '../table/parts-table.js';
+import { renderTable } from '../../viewer/table/parts-table.js';
 
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /**
  * `violation`: the first invariant that the branch violates, at any time.
@@ -19,7 +19,7 @@ import { renderTable } from '../table/parts-table.js';
  * @property {Frame} frame
  * @property {ReturnType<import('../../engine/messages.js').Lab['caption']> | null} caption - null if it took no step
  * @property {{step: number, frame: Frame} | null} later - the step at which a counterexample fails, if it is still ahead
- * @property {import('../picture/cluster.js').ClusterData['messages']} messages
+ * @property {import('../../viewer/picture/cluster.js').ClusterData['messages']} messages
  * @property {import('../../engine/messages.js').Grid | null} links
  * @property {{title: string, words: string, frame: number} | null} violation
  */

@@ -2,12 +2,12 @@
  * The explanation of a failure: what is wrong, how it happened, and what prevents it.
  */
 
-import { button, h, icon, onPress, once, setAttribute } from '../dom.js';
-import { prose } from '../parts/prose.js';
-import { cueScrolling } from '../parts/scroll-cue.js';
+import { button, h, icon, onPress, once, setAttribute } from '../../viewer/dom.js';
+import { prose } from '../../viewer/parts/prose.js';
+import { cueScrolling } from '../../viewer/parts/scroll-cue.js';
 import { addendumOf } from './violation.js';
 
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 /** @typedef {import('../../engine/shapes.js').Explanation} Explanation */
 
 /**
@@ -16,7 +16,7 @@ import { addendumOf } from './violation.js';
  * @property {string} words
  * @property {string} aside - says so if the script names other rules
  * @property {string} without - what the rule is for
- * @property {{command: import('../dom.js').Command, title: string} | null} action
+ * @property {{command: import('../commands.js').Command, title: string} | null} action
  */
 
 /**

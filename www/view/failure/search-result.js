@@ -1,6 +1,6 @@
 /** The one view of what a search has shown, for the checker's panel, the editor of plug-ins and Random faults. */
 
-import { h, setAttribute, setText, show } from '../dom.js';
+import { h, setAttribute, setText, show } from '../../viewer/dom.js';
 
 /**
  * @typedef {object} SearchResult

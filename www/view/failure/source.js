@@ -2,7 +2,7 @@
  * The Source view: one file with line numbers, in which the lines of the shown step are marked and annotated.
  */
 
-import { h, icon, once, setAttribute } from '../dom.js';
+import { h, icon, once, setAttribute } from '../../viewer/dom.js';
 
 /** @typedef {import('../../text/places.js').Place} Place */
 /** @typedef {import('../../text/places.js').Mark} Mark */

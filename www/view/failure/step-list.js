@@ -3,14 +3,14 @@
  * state stays in view however many there are.
  */
 
-import { button, h, keep, once, onPress, setAttribute, setText, show, svg } from '../dom.js';
-import { chipLabels } from '../parts/chip.js';
-import { prose } from '../parts/prose.js';
-import { cueScrolling } from '../parts/scroll-cue.js';
+import { button, h, keep, once, onPress, setAttribute, setText, show, svg } from '../../viewer/dom.js';
+import { chipLabels } from '../../viewer/parts/chip.js';
+import { prose } from '../../viewer/parts/prose.js';
+import { cueScrolling } from '../../viewer/parts/scroll-cue.js';
 import { stepRow } from '../parts/step-row.js';
 
-/** @typedef {import('../dom.js').Send} Send */
-/** @typedef {{title: string, command: import('../dom.js').Command, help?: string, look?: string}} Link */
+/** @typedef {import('../commands.js').Send} Send */
+/** @typedef {{title: string, command: import('../commands.js').Command, help?: string, look?: string}} Link */
 
 /**
  * @typedef {object} StepsData

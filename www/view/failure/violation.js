@@ -2,8 +2,8 @@
  * A violation in one line: which invariant, and what went wrong.
  */
 
-import { button, h, icon, once, show } from '../dom.js';
-import { prose } from '../parts/prose.js';
+import { button, h, icon, once, show } from '../../viewer/dom.js';
+import { prose } from '../../viewer/parts/prose.js';
 
 /**
  * @typedef {object} Violation
@@ -24,7 +24,7 @@ import { prose } from '../parts/prose.js';
  * @param {HTMLElement} host
  * @param {{violation: Violation | null, names: readonly string[], isBrief?: boolean}} data - a null violation hides the
  *   host. `isBrief` only names the invariants, because an author says what went wrong
- * @param {import('../dom.js').Send} send
+ * @param {import('../commands.js').Send} send
  */
 export function renderViolation(host, { violation, names, isBrief = false }, send) {
   show(host, violation !== null);

@@ -2,7 +2,7 @@
  * Keeps the options of a node filter in sync with the run's nodes.
  */
 
-import { h } from '../dom.js';
+import { h } from '../../viewer/dom.js';
 
 /**
  * @param {HTMLSelectElement} select

@@ -3,9 +3,9 @@
  * row and in print, and `when-closed` otherwise.
  */
 
-import { h } from '../dom.js';
-import { chip } from './chip.js';
-import { textWidth } from './column-plan.js';
+import { h } from '../../viewer/dom.js';
+import { chip } from '../../viewer/parts/chip.js';
+import { textWidth } from '../../viewer/parts/column-plan.js';
 
 /** @typedef {import('../../text/step-text.js').StepRow} StepRow */
 /** @typedef {StepRow['changes'][number]} Change */

@@ -2,11 +2,11 @@
  * A node's timers: one line each, with its name, its remaining time and buttons to fire or hold it.
  */
 
-import { h, keep, onPress, setAttribute, setText, show } from '../dom.js';
+import { h, keep, onPress, setAttribute, setText, show } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').Row} Row */
 /** @typedef {import('../../engine/messages.js').Timer} Timer */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /**
  * @param {HTMLElement} list

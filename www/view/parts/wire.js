@@ -2,7 +2,7 @@
  * One record of a byte stream: the piece that is in flight between two nodes, and the record as its reader sees it.
  */
 
-import { h } from '../dom.js';
+import { h } from '../../viewer/dom.js';
 
 /** @typedef {Extract<import('../../engine/messages.js').Diagram['body'], {kind: 'wire'}>} Wire */
 /** @typedef {Wire['fields'][number]} Span */

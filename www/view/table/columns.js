@@ -2,9 +2,9 @@
  * The column menu: a checkbox and a description for each column, and a field that adds a condition as a column.
  */
 
-import { button, h, icon, keep, menuHead, setText, show } from '../dom.js';
+import { button, h, icon, keep, menuHead, setText, show } from '../../viewer/dom.js';
 
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 /**
  * @typedef {{index: number, title: string, help: string, isDurable: boolean, isShown: boolean, isUsed: boolean}}
  *   ColumnChoice

@@ -2,12 +2,12 @@
  * The diagrams that a protocol declares: linked blocks, the phases of a state machine, a record on a wire, and a tree.
  */
 
-import { h, icon, keep, once, svg } from '../dom.js';
-import { nodeSet } from '../parts/cells.js';
-import { chip, chipLabels } from '../parts/chip.js';
-import { SLOTS_MAX, textWidth } from '../parts/column-plan.js';
+import { h, icon, keep, once, svg } from '../../viewer/dom.js';
+import { nodeSet } from '../../viewer/parts/cells.js';
+import { chip, chipLabels } from '../../viewer/parts/chip.js';
+import { SLOTS_MAX, textWidth } from '../../viewer/parts/column-plan.js';
 import { wireDiagram } from '../parts/wire.js';
-import { placeTree } from '../picture/tree.js';
+import { placeTree } from '../../viewer/picture/tree.js';
 
 /** @typedef {import('../../engine/messages.js').Diagram} Diagram */
 /** @template K @typedef {Extract<Diagram['body'], {kind: K}>} Body */

@@ -3,10 +3,10 @@
  * and a notice about the branch.
  */
 
-import { button, h, icon, onPress, once, setText, show, unfolds } from '../dom.js';
+import { button, h, icon, onPress, once, setText, show, unfolds } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /**
  * @typedef {object} StoryData

@@ -3,10 +3,10 @@
  * the script's assertions, each with its status and a link to its failure.
  */
 
-import { button, h, icon, keep, once, show } from '../dom.js';
+import { button, h, icon, keep, once, show } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').PropertyResult} PropertyResult */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 /** @typedef {{title: string, help: string} & Pick<PropertyResult, 'status' | 'words' | 'frame'>} Check */
 
 const SIGNS = /** @type {const} */ ({ open: 'more', holds: 'tick', broken: 'cross', unchecked: 'ring' });

@@ -2,11 +2,11 @@
  * The events that can happen next. Clicking one makes it happen now.
  */
 
-import { PARKED_MS } from '../parts/column-plan.js';
-import { button, h, keep, once, setText, show } from '../dom.js';
+import { PARKED_MS } from '../../viewer/parts/column-plan.js';
+import { button, h, keep, once, setText, show } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').Choice} Choice */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /**
  * @param {HTMLElement} host

@@ -1,11 +1,11 @@
 /** A switch for each of a few rules, with what the rule is for. */
 
-import { h, keep } from '../dom.js';
+import { h, keep } from '../../viewer/dom.js';
 
 /**
  * @param {HTMLElement} host
  * @param {(import('../../engine/messages.js').RuleInfo & {isOn: boolean})[]} rules
- * @param {import('../dom.js').Send} send
+ * @param {import('../commands.js').Send} send
  */
 export function renderCommonRules(host, rules, send) {
   keep(

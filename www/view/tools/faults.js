@@ -2,9 +2,9 @@
  * The list of active faults, and forms that inject the less common ones. Each form fills in a script line.
  */
 
-import { button, h, keep, onPress, setText, show } from '../dom.js';
+import { button, h, keep, onPress, setText, show } from '../../viewer/dom.js';
 
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 /** @typedef {import('../../engine/messages.js').ActiveFault} ActiveFault */
 
 /**
@@ -276,7 +276,7 @@ function drawForm({ title, help, parts, isReal }, send) {
   drawn.addEventListener('submit', (event) => {
     event.preventDefault();
     send(
-      /** @type {import('../dom.js').Command} */ (
+      /** @type {import('../commands.js').Command} */ (
         lineOf(
           parts,
           fields.map((field) => field.value),

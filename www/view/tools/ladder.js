@@ -3,10 +3,10 @@
  * next step.
  */
 
-import { button, h, icon, keep, onPress, setAttribute, setText, show } from '../dom.js';
+import { button, h, icon, keep, onPress, setAttribute, setText, show } from '../../viewer/dom.js';
 
-/** @typedef {import('../dom.js').Send} Send */
-/** @typedef {import('../dom.js').PageCommand} PageCommand */
+/** @typedef {import('../commands.js').Send} Send */
+/** @typedef {import('../commands.js').PageCommand} PageCommand */
 
 /**
  * `status` is the run's result with this rule set, if it has been played.

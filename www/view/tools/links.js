@@ -2,9 +2,9 @@
  * A matrix of the links between the nodes, in which each direction can be cut or given its own latency and loss.
  */
 
-import { h, setAttribute, setText, show } from '../dom.js';
+import { h, setAttribute, setText, show } from '../../viewer/dom.js';
 
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /**
  * @typedef {object} LinksData

@@ -1,8 +1,8 @@
 /** The form that starts a new node. */
 
-import { h, once } from '../dom.js';
+import { h, once } from '../../viewer/dom.js';
 
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /** Names offered for new nodes, in this order. */
 const NAMES = ['Zoë', 'Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 'Dana', 'Emil'];

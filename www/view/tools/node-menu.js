@@ -2,12 +2,12 @@
  * The node menu: the actions available for one node, and its timers.
  */
 
-import { button, h, keep, menuHead, onPress, setText, show } from '../dom.js';
+import { button, h, keep, menuHead, onPress, setText, show } from '../../viewer/dom.js';
 import { renderTimers } from '../parts/timers.js';
 
 /** @typedef {import('../../engine/messages.js').Row} Row */
-/** @typedef {import('../dom.js').Command} Command */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Command} Command */
+/** @typedef {import('../commands.js').Send} Send */
 /** @typedef {{command: Command, word: string, help: string}} Offer */
 
 /** More timers than this are counted, not listed. */

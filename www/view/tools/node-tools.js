@@ -2,7 +2,7 @@
  * A node selector with the most common fault, and the node's menu. It follows the leader until the user selects a node.
  */
 
-import { button, h, icon, keep, onPress, setAttribute, setText } from '../dom.js';
+import { button, h, icon, keep, onPress, setAttribute, setText } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').Row} Row */
 
@@ -11,7 +11,7 @@ const leads = (/** @type {Row} */ row) => row.status === 'running' && row.cells.
 /**
  * @param {HTMLElement} host
  * @param {Row[]} rows
- * @param {import('../dom.js').Send} send
+ * @param {import('../commands.js').Send} send
  */
 export function renderNodeTools(host, rows, send) {
   if (!host.firstChild) build(host, send);
@@ -40,7 +40,7 @@ export function renderNodeTools(host, rows, send) {
   onPress(more, send, { do: 'node-menu', node: row.node });
 }
 
-/** @param {HTMLElement} host @param {import('../dom.js').Send} send */
+/** @param {HTMLElement} host @param {import('../commands.js').Send} send */
 function build(host, send) {
   const select = h('select', { 'aria-label': 'Node' });
   const buttons = h(

@@ -2,10 +2,10 @@
  * Forms for the protocol's parameters and the network's options. A change is sent as a script line.
  */
 
-import { h, keep, once, setAttribute, setText } from '../dom.js';
+import { h, keep, once, setAttribute, setText } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').Param} Param */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /** The network options that have a slider. A real-time bus has no others. */
 const SLIDERS = ['latency', 'jitter', 'loss'];

@@ -3,11 +3,11 @@
  * Sides that are only a proposal are drawn as one, below the cuts that there really are.
  */
 
-import { button, h, icon, onPress, once, setText, show } from '../dom.js';
-import { chipLabels } from '../parts/chip.js';
+import { button, h, icon, onPress, once, setText, show } from '../../viewer/dom.js';
+import { chipLabels } from '../../viewer/parts/chip.js';
 import { describeCuts } from '../parts/cuts.js';
-import { cueScrolling } from '../parts/scroll-cue.js';
-import { cutLinks } from '../picture/ground.js';
+import { cueScrolling } from '../../viewer/parts/scroll-cue.js';
+import { cutLinks } from '../../viewer/picture/ground.js';
 
 /** `proposed` is the second side to offer. @typedef {{names: string[], cuts: {from: string, to: string}[], proposed?: string[]}} PartitionData */
 
@@ -31,7 +31,7 @@ export function secondSideOf({ names, cuts }) {
 /**
  * @param {HTMLElement} host
  * @param {PartitionData} data
- * @param {import('../dom.js').Send} send
+ * @param {import('../commands.js').Send} send
  */
 export function renderPartition(host, data, send) {
   const { names, cuts } = data;

@@ -3,12 +3,12 @@
  * that are repeating, each with a button to stop it.
  */
 
-import { button, h, keep, onPress, setText, show } from '../dom.js';
+import { button, h, keep, onPress, setText, show } from '../../viewer/dom.js';
 
 /** A fixed text, or a placeholder and its default. @typedef {{value: string, blank?: string, isNode?: boolean}} Piece */
 /** `takers` are the running nodes that take it. @typedef {{line: string, title: string, help: string, pieces: Piece[], takers: string[]}} RequestForm */
 /** @typedef {HTMLInputElement | HTMLSelectElement} Field */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 /** @typedef {import('../../engine/messages.js').ActiveFault} ActiveFault */
 /** @typedef {{names: string[], roles: string[]}} Targets */
 

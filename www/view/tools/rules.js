@@ -2,11 +2,11 @@
  * A switch for each rule of the protocol. Rules that differ from the scenario's rule set are listed first.
  */
 
-import { button, h, keep, onPress, setAttribute, setText, show } from '../dom.js';
+import { button, h, keep, onPress, setAttribute, setText, show } from '../../viewer/dom.js';
 
 /** @typedef {import('../../engine/messages.js').RuleInfo} RuleInfo */
 /** @typedef {import('../../engine/messages.js').RuleResult} RuleResult */
-/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../commands.js').Send} Send */
 
 /**
  * @typedef {object} RulesData

@@ -6,7 +6,7 @@
 import { button, h, icon, keep, onPress, once, setAttribute, show } from '../dom.js';
 import { placePins } from '../parts/pins.js';
 
-/** @typedef {import('../../engine/messages.js').Mark} Mark */
+/** @typedef {import('../shapes.js').Mark} Mark */
 /** @typedef {import('../dom.js').Send} Send */
 /** @typedef {{frame: number, timeMs: number}} Moment */
 /** @typedef {Moment & Pick<Mark, 'kind' | 'words'> & {label?: string, number?: number}} Pin */
@@ -185,7 +185,7 @@ function drawLanes(host, data, send) {
       h(
         'div',
         { class: 'lane' },
-        button(send, '', { class: 'lane-name' }),
+        h('button', { type: 'button', class: 'lane-name' }),
         h('span', { class: 'lane-actions' }),
         h('span', { class: 'lane-track', 'aria-hidden': true }, h('i')),
       ),

@@ -18,8 +18,8 @@ import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
 /** @typedef {{picture: HTMLElement | null, table: HTMLElement, requests: HTMLElement, caption: HTMLElement}} CardHosts */
 /**
  * `drawTable` draws the rows of the given nodes.
- * @typedef {{when: string, badge: import('../../engine/shapes.js').Badge | null, hasTree: boolean,
- *   frame: import('../../engine/messages.js').Frame, drawTable: (nodes: readonly string[]) => void}} Card
+ * @typedef {{when: string, badge: import('../shapes.js').Badge | null, hasTree: boolean,
+ *   frame: import('../shapes.js').Frame, drawTable: (nodes: readonly string[]) => void}} Card
  */
 /** What any card is built from. @typedef {Pick<OverTimeData, 'tables' | 'hasPictures' | 'hasWhy' | 'fill'>} CardsData */
 

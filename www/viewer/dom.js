@@ -1,79 +1,21 @@
 /**
- * DOM helpers and the command types that all views share. Strings are always inserted as text, never as markup.
+ * DOM helpers, which the lab's views use too. Strings are always inserted as text, never as markup.
  */
 
 /**
+ * What the reader asks for. The viewer changes nothing itself: its owner handles these, and draws it again.
  * @typedef {{do: 'seek', frame: number, branch?: number, isEnd?: boolean}
  *   | {do: 'seek-time', timeMs: number, frame?: number, isFinal: boolean}
- *   | {do: 'since', frame: number}
- *   | {do: 'seek-share', share: number}
- *   | {do: 'seek-by', share: number}
- *   | {do: 'switch-unit'}
- *   | {do: 'step', by: number, unit?: 'key' | 'all'}
- *   | {do: 'mark', by: -1 | 1}
- *   | {do: 'failure'}
  *   | {do: 'explain', isOpen: boolean, frame?: number}
- *   | {do: 'follow-chain', failure: number, frame: number, tab?: Tab}
- *   | {do: 'dim', isOn: boolean, failure?: number} | {do: 'show-steps', failure: number}
- *   | {do: 'play'} | {do: 'pause'} | {do: 'toggle'}
- *   | {do: 'finish'}
- *   | {do: 'replay-with', lines: string[], name: string}
- *   | {do: 'play-until', until: string}
- *   | {do: 'view-menu'} | {do: 'now'} | {do: 'offer', index: number}
- *   | {do: 'pause-on', pause: Pause, isOn: boolean}
- *   | {do: 'seek-time-of', branch: number}
- *   | {do: 'find'}
- *   | {do: 'clients'}
- *   | {do: 'hit', by: -1 | 1}
- *   | {do: 'ruleResults'}
- *   | {do: 'random-faults'}
- *   | {do: 'real-time', what: 'start' | 'watch' | 'present' | 'stop'}
- *   | {do: 'open', scenario: string | null, script: string, tour?: string}
- *   | {do: 'speed', speed: number}
- *   | {do: 'switch-follow'}
- *   | {do: 'faster', by: -1 | 1}
- *   | {do: 'unit', unit: 'key' | 'all'}
- *   | {do: 'tab', tab: Tab, isBrief?: boolean}
- *   | {do: 'relation', relation: string}
- *   | {do: 'sheet', sheet: string}
- *   | {do: 'sheet-node', node: string}
- *   | {do: 'scroll', by: -1 | 1} | {do: 'all-tables'} | {do: 'table-node', node: number, frame: number}
- *   | {do: 'record', untilMs?: number | undefined}
- *   | {do: 'log-from', from: number}
- *   | {do: 'log-node', node: string}
- *   | {do: 'column-menu'}
- *   | {do: 'guide-columns', columns: string}
- *   | {do: 'column', column: number, isOn: boolean}
- *   | {do: 'columns', isAll: boolean}
- *   | {do: 'add-column', condition: string}
- *   | {do: 'remove-column', condition: string}
- *   | {do: 'panel', panel: 'partition' | 'choices' | 'links' | 'requests' | 'rules'}
- *   | {do: 'tool', tool: 'faults' | 'clients' | 'rules' | 'script'} | {do: 'tools', isOpen?: boolean}
  *   | {do: 'node-menu', node: number}
- *   | {do: 'ask', name: string}
- *   | {do: 'strike', frame: number, line: string}
+ *   | {do: 'column-menu'}
  *   | {do: 'rename', branch: number, name: string}
- *   | {do: 'compare', a: number, b: number, at?: number, search?: import('./failure/compare.js').Search}
  *   | {do: 'remove-branch', branch: number, isGone: boolean}
- *   | {do: 'compare-at', at: number}
- *   | {do: 'compare-close'} | {do: 'try-it'}
- *   | {do: 'dismiss', notice?: number}
- *   | {do: 'redraw'}
- *   | {do: 'source', draw: (scene: any) => void}
- *   | {do: 'show-replay', rows: import('../engine/shapes.js').Explanation | null}
- *   | {do: 'observe', onDraw: () => void, onTools: () => void}
- *   | {do: 'fullscreen'}
- *   | {do: 'help'}
- *   | {do: 'escape'}} PageCommand
+ *   | {do: 'escape'}
+ *   | {do: 'pause'}
+ *   | {do: 'compare', a: number, b: number}} ViewerCommand
  */
-
-/** An event that playback can pause on. @typedef {'leader' | 'commit' | 'failure'} Pause */
-/** A script line, or a UI command. @typedef {string | PageCommand} Command */
-/** The callback through which a view sends commands. @typedef {(command: Command) => void} Send */
-/**
- * @typedef {'state' | 'over-time' | 'relations' | 'inside' | 'messages' | 'picture' | 'space-time' | 'clients' |
- *   'logs'} Tab
- */
+/** @typedef {(command: ViewerCommand) => void} Send */
 
 /** @typedef {Record<string, string | number | boolean | null | undefined>} Attributes */
 /** @typedef {Node | string | null | undefined | false} Child */
@@ -133,7 +75,7 @@ export function show(element, isShown) {
   if (element.hidden === isShown) element.hidden = !isShown;
 }
 
-/** @type {WeakMap<Element, {send: Send, command: Command}>} */
+/** @type {WeakMap<Element, {send: (command: any) => void, command: unknown}>} */
 const commands = new WeakMap();
 
 /** What a click on an element sends. @param {Element} element */
@@ -148,9 +90,10 @@ function sendCommand(event) {
 /**
  * Binds a command to an element's click. Calling it again replaces the command, so elements can be reused.
  * @template {HTMLElement} E
+ * @template C
  * @param {E} element
- * @param {Send} send
- * @param {Command} command
+ * @param {(command: C) => void} send
+ * @param {NoInfer<C>} command
  * @returns {E}
  */
 export function onPress(element, send, command) {
@@ -167,8 +110,9 @@ export function onPress(element, send, command) {
 
 /**
  * A button that sends a command.
- * @param {Send} send
- * @param {Command} command
+ * @template C
+ * @param {(command: C) => void} send
+ * @param {NoInfer<C>} command
  * @param {Attributes} attributes
  * @param {...Child} children
  */
@@ -178,8 +122,9 @@ export function button(send, command, attributes, ...children) {
 
 /**
  * A labelled checkbox that sends a command when it changes.
- * @param {Send} send
- * @param {(isOn: boolean) => Command} commandOf
+ * @template C
+ * @param {(command: C) => void} send
+ * @param {(isOn: boolean) => C} commandOf
  * @param {Attributes} attributes - the input's attributes
  * @param {string} words
  */

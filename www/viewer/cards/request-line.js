@@ -2,7 +2,7 @@
 
 import { h, once } from '../dom.js';
 
-/** @typedef {import('../../engine/shapes.js').ShownRequest} Request */
+/** @typedef {import('../shapes.js').ShownRequest} Request */
 
 /** @type {Record<Request['state'], string>} */
 const SIGNS = { waiting: '…', done: '✓', answered: '→', refused: '⊘', lost: '✗', unknown: '?' };
@@ -11,7 +11,7 @@ const SIGNS = { waiting: '…', done: '✓', answered: '→', refused: '⊘', lo
  * Draws the requests in the order in which they were sent. The line never grows: where it is too short, finished requests
  * give way before waiting and changed ones, and older before newer. Its title and its text for screen readers have all.
  * @param {HTMLElement} host
- * @param {import('../../engine/shapes.js').ShownRequests | null | undefined} requests
+ * @param {import('../shapes.js').ShownRequests | null | undefined} requests
  */
 export function renderRequestLine(host, requests) {
   const { listed, omitted } = requests ?? { listed: [], omitted: 0 };

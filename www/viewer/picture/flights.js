@@ -6,7 +6,7 @@
 import { CROSS_RADIUS, areParted } from './ground.js';
 import { DISC_SHARE, labelBox, overlap } from './layout.js';
 
-/** @typedef {import('../../engine/messages.js').Message} Message */
+/** @typedef {import('../shapes.js').Message} Message */
 /** @typedef {import('./layout.js').Box} Box */
 /** @typedef {import('./layout.js').Layout} Layout */
 /** @typedef {import('./layout.js').Point} Point */

@@ -6,9 +6,9 @@
  * violation, or when a column that gains content fits into the space on the right.
  */
 
-/** @typedef {import('../../engine/messages.js').Column} Column */
-/** @typedef {import('../../engine/messages.js').Row} Row */
-/** @typedef {import('../../engine/messages.js').Setup} Setup */
+/** @typedef {import('../shapes.js').Column} Column */
+/** @typedef {import('../shapes.js').Row} Row */
+/** @typedef {import('../shapes.js').Setup} Setup */
 
 /**
  * A planned column. `index` is -1 for the timer. A roomy column has space for "was → now" on one line.

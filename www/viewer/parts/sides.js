@@ -1,6 +1,6 @@
 /** The sides of a partition, which the picture and the rows of a card both show. */
 
-/** @typedef {import('../../engine/messages.js').Frame} Frame */
+/** @typedef {import('../shapes.js').Frame} Frame */
 
 /**
  * The groups of nodes between which no message passes in either direction, as indexes into `names`.

@@ -2,7 +2,7 @@
  * Lays out the nodes of a broadcast as the tree along which it spreads.
  */
 
-/** @typedef {Extract<import('../../engine/messages.js').Diagram['body'], {kind: 'tree'}>['nodes']} Tree */
+/** @typedef {Extract<import('../shapes.js').Diagram['body'], {kind: 'tree'}>['nodes']} Tree */
 
 const RADIUS_MAX = 1.1;
 const MARGIN = 0.45;

@@ -5,7 +5,7 @@
 import { h, svg } from '../dom.js';
 import { along, placeTitle } from './sides.js';
 
-/** @typedef {import('../../engine/messages.js').Grid} Grid */
+/** @typedef {import('../shapes.js').Grid} Grid */
 /** @typedef {import('./layout.js').Cut} Cut */
 /** @typedef {import('./layout.js').Layout} Layout */
 /** @typedef {import('./layout.js').Point} Point */

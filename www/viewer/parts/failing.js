@@ -4,7 +4,7 @@
 
 /**
  * The node whose step has just violated an invariant, unless cells show the violation.
- * @param {Pick<import('../../engine/messages.js').Frame, 'frame' | 'rows' | 'properties'>} frame
+ * @param {Pick<import('../shapes.js').Frame, 'frame' | 'rows' | 'properties'>} frame
  * @returns {number | undefined}
  */
 export function failingNode({ frame, rows, properties = [] }) {

@@ -8,8 +8,8 @@ import { termClass } from './chip.js';
 import { textWidth } from './column-plan.js';
 import { changeAt, conflictOf, differenceOf, firstMismatch, isSame, lastOf, sequencesOf } from './sequence.js';
 
-/** @typedef {import('../../engine/messages.js').Row} Row */
-/** @typedef {import('../../engine/messages.js').Setup['appearance']} Words */
+/** @typedef {import('../shapes.js').Row} Row */
+/** @typedef {import('../shapes.js').Setup['appearance']} Words */
 /** @typedef {import('./sequence.js').Entry} Entry */
 /**
  * One index, or a gap.

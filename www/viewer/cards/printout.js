@@ -3,7 +3,7 @@
  * the cards have a fixed width, and are measured out of sight.
  */
 
-import { fillCard } from './over-time.js';
+import { fillCard } from './strip.js';
 import { h, setText, show } from '../dom.js';
 import { chooseRows } from '../parts/relevance.js';
 import { fitPictures } from '../picture/cluster.js';
@@ -13,7 +13,7 @@ const ROWS_MAX = 20;
 
 /**
  * @param {HTMLElement} list - in the document
- * @param {import('./over-time.js').CardsData & {indices: number[]}} data
+ * @param {import('./strip.js').CardsData & {indices: number[]}} data
  */
 export function renderPrintout(list, data) {
   for (const index of data.indices) {

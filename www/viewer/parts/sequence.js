@@ -6,9 +6,9 @@ import { h } from '../dom.js';
 import { termClass } from './chip.js';
 import { LABEL_CHARS_MAX } from './column-plan.js';
 
-/** @typedef {import('../../engine/messages.js').Cell} Cell */
-/** @typedef {import('../../engine/messages.js').Row} Row */
-/** @typedef {Extract<import('../../engine/messages.js').Drawing, {kind: 'sequence'}>} Sequence */
+/** @typedef {import('../shapes.js').Cell} Cell */
+/** @typedef {import('../shapes.js').Row} Row */
+/** @typedef {Extract<import('../shapes.js').Drawing, {kind: 'sequence'}>} Sequence */
 /** @typedef {Sequence['entries'][number]} Entry */
 
 /**
@@ -209,7 +209,7 @@ export function sequenceHeading({ indices, wide }, title, prefix) {
  * @param {Row} row
  * @param {number} column
  * @param {Window} window
- * @param {import('../../engine/messages.js').Setup['appearance']} words
+ * @param {import('../shapes.js').Setup['appearance']} words
  */
 export function sequenceCell(row, column, { indices, wide, conflict }, words) {
   const sequences = sequencesOf(row, column);

@@ -13,7 +13,7 @@ import { divide } from './sides.js';
 
 export { hasNewLeader } from './nodes.js';
 
-/** @typedef {import('../../engine/messages.js').Frame} Frame */
+/** @typedef {import('../shapes.js').Frame} Frame */
 /** @typedef {import('../dom.js').Send} Send */
 /** @typedef {import('./flights.js').Flight} Flight */
 /** @typedef {import('./layout.js').Layout} Layout */
@@ -21,14 +21,14 @@ export { hasNewLeader } from './nodes.js';
 /**
  * @typedef {object} ClusterData
  * @property {Pick<Frame, 'branch' | 'frame' | 'since' | 'timeMs' | 'rows' | 'cuts' | 'inFlight' | 'properties'>} frame
- * @property {import('../../engine/messages.js').Message[]} messages - the latest ones, up to the shown frame
+ * @property {import('../shapes.js').Message[]} messages - the latest ones, up to the shown frame
  * @property {ClusterData['messages'] | undefined} [named] - those that a caption is about, which are drawn instead
  * @property {number} atMs - the time at which messages and timeouts are drawn
  * @property {number} rate - a multiple of real time; 0 when nothing moves
  * @property {string} caption - for screen readers: "frame 37 of 112 · 4.12 s"
  * @property {boolean} isInteractive
- * @property {Pick<import('../../engine/messages.js').Setup, 'columns' | 'appearance' | 'core'>} [setup]
- * @property {import('../../engine/messages.js').Grid | null} [links] - the relation whose pairs are connections
+ * @property {Pick<import('../shapes.js').Setup, 'columns' | 'appearance' | 'core'>} [setup]
+ * @property {import('../shapes.js').Grid | null} [links] - the relation whose pairs are connections
  * @property {import('./ground.js').Connection[]} [lines] - drawn in addition to those connections
  * @property {((size: import('./layout.js').Size) => Layout) | undefined} [arrange] - replaces the ring of nodes,
  *   unless the network is partitioned

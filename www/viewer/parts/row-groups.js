@@ -2,7 +2,7 @@
  * Groups the rows of a table by the sides of a partition.
  */
 
-/** @typedef {import('../../engine/messages.js').Frame} Frame */
+/** @typedef {import('../shapes.js').Frame} Frame */
 
 /** More sides than this would be mostly headings. */
 const SIDES_MAX = 4;

@@ -11,10 +11,10 @@ import { SLOTS_MAX, TEXT_MAX, inOrder, textWidth } from './column-plan.js';
 import { sidesAt } from './sides.js';
 import { wasPart } from './was-now.js';
 
-/** @typedef {import('../../engine/messages.js').Cell} Cell */
-/** @typedef {import('../../engine/messages.js').Frame} Frame */
-/** @typedef {import('../../engine/messages.js').Row} Row */
-/** @typedef {import('../../engine/messages.js').Setup} Setup */
+/** @typedef {import('../shapes.js').Cell} Cell */
+/** @typedef {import('../shapes.js').Frame} Frame */
+/** @typedef {import('../shapes.js').Row} Row */
+/** @typedef {import('../shapes.js').Setup} Setup */
 /** @typedef {import('./column-plan.js').Survey} Survey */
 /** @typedef {ReturnType<typeof cardLook>} CardLook */
 /** @typedef {import('./cells.js').CellContext & {width: number, scale: number}} Context */

@@ -21,9 +21,9 @@ import { createInView } from '../parts/in-view.js';
 import { rowGroups } from '../parts/row-groups.js';
 import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from '../parts/sequence.js';
 
-/** @typedef {import('../../engine/messages.js').Frame} Frame */
-/** @typedef {import('../../engine/messages.js').Setup} Setup */
-/** @typedef {import('../../engine/messages.js').Row} Row */
+/** @typedef {import('../shapes.js').Frame} Frame */
+/** @typedef {import('../shapes.js').Setup} Setup */
+/** @typedef {import('../shapes.js').Row} Row */
 /** @typedef {import('../dom.js').Send} Send */
 /** @typedef {import('../parts/column-plan.js').Slot} Slot */
 /** @typedef {import('../parts/sequence.js').Window} Window */

@@ -5,7 +5,7 @@
 
 import { h, icon, toneIcon } from '../dom.js';
 
-/** @typedef {import('../../engine/messages.js').Cell} Cell */
+/** @typedef {import('../shapes.js').Cell} Cell */
 /** @typedef {{word: string, kind: 'same' | 'gone' | 'new'}} MarkedWord */
 
 /** Longer lists show only their first and last items. */

@@ -3,7 +3,7 @@
 import { h, once, setAttribute, setText, show } from '../dom.js';
 import { prose } from '../parts/prose.js';
 
-/** @typedef {import('../../engine/messages.js').Health} Health */
+/** @typedef {import('../shapes.js').Health} Health */
 
 /** Whether the cluster stays as it is until it is repaired. @param {Health | null | undefined} health */
 export function needsHelp(health) {

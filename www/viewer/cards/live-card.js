@@ -13,8 +13,8 @@ import { renderRequestLine } from './request-line.js';
  * @typedef {object} LiveData
  * @property {import('../picture/cluster.js').ClusterData} picture
  * @property {import('../table/state.js').StateData} table
- * @property {import('../../engine/messages.js').Health | null | undefined} health
- * @property {import('../../engine/shapes.js').ShownRequests | null | undefined} requests
+ * @property {import('../shapes.js').Health | null | undefined} health
+ * @property {import('../shapes.js').ShownRequests | null | undefined} requests
  */
 /**
  * @typedef {object} Clock
@@ -117,14 +117,14 @@ function move(card) {
   setTimeout(() => requestAnimationFrame(next), clock.isStill ? COUNT_MS : pauseMs(messages));
 }
 
-/** The time until the next drawing. @param {import('../../engine/messages.js').Message[]} messages */
+/** The time until the next drawing. @param {import('../shapes.js').Message[]} messages */
 function pauseMs(messages) {
   const flying = messages.filter(({ fate }) => fate === 'in flight');
   if (flying.length === 0) return COUNT_MS;
   return flying.every(({ shape }) => shape === 'heartbeat') ? HEARTBEAT_FLIGHT_MS : FLIGHT_MS;
 }
 
-/** @param {import('../../engine/messages.js').Message} message @param {number} nowMs */
+/** @param {import('../shapes.js').Message} message @param {number} nowMs */
 function isInPicture({ fate, sentMs, dueMs }, nowMs) {
   if (fate === 'lost') return nowMs - sentMs < LOST_MS;
   return fate !== 'in flight' || dueMs === null || nowMs - dueMs < OVERDUE_MS;

@@ -7,8 +7,8 @@ import { chipLabels, termClass } from '../parts/chip.js';
 import { failingNode } from '../parts/failing.js';
 import { textWidth } from '../parts/column-plan.js';
 
-/** @typedef {import('../../engine/messages.js').Frame} Frame */
-/** @typedef {import('../../engine/messages.js').Row} Row */
+/** @typedef {import('../shapes.js').Frame} Frame */
+/** @typedef {import('../shapes.js').Row} Row */
 /** @typedef {import('./cluster.js').ClusterData} ClusterData */
 /** @typedef {import('./layout.js').Layout} Layout */
 

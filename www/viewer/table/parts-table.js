@@ -7,7 +7,7 @@ import { h, keep } from '../dom.js';
 import { renderState } from './state.js';
 
 /** @typedef {import('./state.js').StateData} StateData */
-/** @typedef {import('../../engine/messages.js').Frame} Frame */
+/** @typedef {import('../shapes.js').Frame} Frame */
 
 /** The indices of each part's columns. They only grow, so that a crash moves none. @type {WeakMap<object, Set<number>>} */
 const columnsOfParts = new WeakMap();

@@ -7,7 +7,7 @@ import { prose } from '../parts/prose.js';
 
 /**
  * @typedef {object} CaptionData
- * @property {import('../../engine/messages.js').Caption} caption
+ * @property {import('../shapes.js').Caption} caption
  * @property {readonly string[]} names - the node names
  * @property {string} [since] - the line above the text; by default it names the time of the previous table
  * @property {boolean} [isTitled] - the headline is a heading of its own instead of the first sentence
@@ -62,7 +62,7 @@ function eventsButton(events, names) {
   return opener;
 }
 
-/** @param {import('../../engine/messages.js').Caption} caption */
+/** @param {import('../shapes.js').Caption} caption */
 function sinceOf({ sinceMs, steps }) {
   if (steps === 0) return 'At the start';
   return steps === 1 ? 'Since the previous step' : `Since the previous table, at ${(sinceMs / 1000).toFixed(2)}\u00a0s`;

@@ -7,8 +7,8 @@ import { chip, termClass } from './chip.js';
 import { SLOTS_MAX } from './column-plan.js';
 import { valueParts, wasPart } from './was-now.js';
 
-/** @typedef {import('../../engine/messages.js').Cell} Cell */
-/** @typedef {import('../../engine/messages.js').Row} Row */
+/** @typedef {import('../shapes.js').Cell} Cell */
+/** @typedef {import('../shapes.js').Row} Row */
 
 /**
  * @typedef {object} CellContext
