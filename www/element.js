@@ -452,6 +452,11 @@ export class ConsensusLab extends withProperties(Base) {
     return this.#stage?.shownView() ?? null;
   }
 
+  /** What a saved run keeps of the cards. For pages that store runs. */
+  get keptCards() {
+    return this.#stage?.keptCards();
+  }
+
   /** Whether the user has changed the run, so that the scenario and seed alone do not reproduce it. */
   get hasActions() {
     return this.#stage?.hasActions() ?? false;
@@ -563,6 +568,12 @@ export class ConsensusLab extends withProperties(Base) {
   async toURL(base = location.href, { source = true } = {}) {
     await this.#ready.promise;
     return base.replace(/#.*$/, '') + ((await this.#stage?.link(source)) ?? '');
+  }
+
+  /** The cards of the shown branch as plain data, for `consensus-lab/viewer`. */
+  async cards() {
+    await this.#send({ do: 'redraw' });
+    return /** @type {Stage} */ (this.#stage).cards();
   }
 
   /** The URL fragment that the element writes to the address bar for the current frame. For pages that store runs. */

@@ -139,7 +139,7 @@ fn a_damaged_file_is_refused_with_the_cause() {
     for (damaged, cause) in [
         (text[..text.len() - 9].to_owned(), "it is incomplete"),
         (text.replace("raft", "rift"), "its checksum does not match"),
-        (text.replacen("run 2", "run 4", 1), "needs a newer version"),
+        (text.replacen("run 2", "run 6", 1), "needs a newer version"),
         (text.replacen("run 2", "run two", 1), "its first line is damaged"),
         (changed("raft-fig-8", |run| run["frame"] = json!(-1)), "it is malformed"),
         (changed("raft-fig-8", |run| run["branches"][0]["frames"] = json!(100_001)), "the limit is 100000"),

@@ -28,6 +28,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {import('../engine/shapes.js').WrittenTable[]} written - the script's own tables
  * @property {number | undefined} snapFrom - if the run is at this frame, Over time moves it to a table
  * @property {number | undefined} placedFrame - the frame at which Over time was asked to open, until it has a table
+ * @property {number | undefined} [opensAt] - the index of the first card that the author of a link had in view
  * @property {import('../viewer/cards/strip.js').InView} strip - which of the cards can be seen
  * @property {boolean} isExact - the host page has not asked for the cards, so its calls reach the frames that they
  *   reach in the table, and are not moved on to a card

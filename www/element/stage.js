@@ -3,6 +3,7 @@
  * signal is aborted.
  */
 
+import { keptCardsOf } from './cards/kept.js';
 import { createCommands } from './commands.js';
 import { namedColumns } from './table/columns.js';
 import { createActions } from './actions/actions.js';
@@ -10,7 +11,7 @@ import { createDrawing } from './redraw.js';
 import { followMoment, pointAtLab } from './shell/lab-link.js';
 import { createLayout } from './layout.js';
 import { listen, listenToPage, lookForGuide, measure } from './input/listen.js';
-import { loadDiagrams, loadLinks, loadTools, loadView, loadedTools } from './load-parts.js';
+import { loadDiagrams, loadLinks, loadPanes, loadTools, loadView, loadedPanes, loadedTools } from './load-parts.js';
 import { readLook, readPart } from './shell/settings.js';
 import { createMenus } from './input/menus.js';
 import { createPlayer } from './playback/player.js';
@@ -61,6 +62,8 @@ export { loadStyle } from './style.js';
  * @property {boolean} isFree - the cluster runs without a scenario
  * @property {() => {tab: import('../view/commands.js').Tab, unit: 'key' | 'all', removed: number[]}} shownView - the
  *   current view, the step unit and the deleted branches
+ * @property {() => Promise<import('../viewer/index.js').Deck>} cards - those of the shown branch
+ * @property {() => ReturnType<typeof keptCardsOf>} keptCards - what a saved run has of them
  * @property {() => boolean} hasActions - the user has changed the run, or it came from a link that may have changes
  * @property {(hasSource: boolean) => Promise<string>} link - the URL fragment for the current frame
  * @property {() => Promise<string>} address - the same for the address bar
@@ -78,7 +81,7 @@ export { loadStyle } from './style.js';
 export function createStage(host, root, given, opened, signal) {
   const options = { ...given, ...readLook(host), wanted: opened.wanted };
   const { lab, isFree } = opened;
-  const { shown, layout, playback, player, drawing, send, showError, link, address } = assemble(
+  const { shown, layout, playback, player, drawing, send, showError, link, address, cards } = assemble(
     host,
     root,
     options,
@@ -145,6 +148,8 @@ export function createStage(host, root, given, opened, signal) {
       needPanes();
       drawing.request();
     },
+    cards,
+    keptCards: () => keptCardsOf(lab, shown),
     shownView: () => viewOf(shown),
     isPlaying: playback.isPlaying,
     hasActions: () => shown.hasActions,
@@ -218,7 +223,7 @@ function assemble(host, root, options, opened, signal) {
   /** @param {Command} command @returns {Promise<unknown>} the error, if the command was refused */
   async function send(command) {
     let refused = null;
-    const compared = comparison();
+    const [compared, chosen] = [comparison(), choicesOf(shown)];
     try {
       await runCommand(command);
     } catch (error) {
@@ -228,7 +233,7 @@ function assemble(host, root, options, opened, signal) {
       showError(error);
     }
     if (!signal.aborted) await exclusive(drawing.draw).catch(showError);
-    if (comparison() !== compared) reflection.settle();
+    if (comparison() !== compared || choicesOf(shown) !== chosen) reflection.settle();
     return refused;
   }
 
@@ -250,8 +255,19 @@ function assemble(host, root, options, opened, signal) {
     playback.dispose();
     lab.dispose();
   });
-  return { shown, layout, playback, player, drawing, send, showError, link, address };
+  const cards = () => cardsOf({ exclusive, drawing });
+  return { shown, layout, playback, player, drawing, send, showError, link, address, cards };
 }
+
+/** @param {Needs<'exclusive' | 'drawing'>} needs */
+async function cardsOf({ exclusive, drawing }) {
+  await loadPanes();
+  const { deckOf } = /** @type {NonNullable<ReturnType<typeof loadedPanes>>} */ (loadedPanes());
+  return exclusive(() => deckOf(drawing.scene()));
+}
+
+/** Changes when the reader chooses other columns or tables, which the address has. @param {import('./scene.js').Shown} shown */
+const choicesOf = ({ columnChoice, computed, series }) => [...columnChoice, ...computed, series?.mainCount].join();
 
 /** What a saved run has of the view state. @param {import('./scene.js').Shown} shown */
 const viewOf = ({ tab, unit, removed }) => ({ tab, unit, removed: [...removed] });
@@ -263,7 +279,10 @@ const viewOf = ({ tab, unit, removed }) => ({ tab, unit, removed: [...removed] }
  */
 function createLinks({ lab, shown, exclusive }, comparison, hasLinkedSource = false) {
   const link = (/** @type {boolean} */ hasSource) =>
-    exclusive(async () => (await loadLinks()).captureLink(lab, shown, comparison(), { hasSource }));
+    exclusive(async () => {
+      const { captureLink } = await loadLinks();
+      return captureLink(lab, { ...shown, cards: keptCardsOf(lab, shown) }, comparison(), { hasSource });
+    });
   // Browsers keep, sync and suggest addresses, so no source is added to one.
   return { link, address: () => link(hasLinkedSource) };
 }

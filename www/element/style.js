@@ -20,7 +20,7 @@ const loadLate = () =>
   fetchCss(
     import.meta.url,
     '../viewer/style/player.css',
-    'style/menus.css',
+    '../viewer/style/menus.css',
     '../viewer/style/embed.css',
     '../viewer/style/responsive.css',
     '../viewer/style/accessibility.css',

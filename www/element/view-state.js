@@ -2,8 +2,9 @@
  * The element's view state: its initial value, and the notice line.
  */
 
+import { restoredCards } from './cards/kept.js';
 import { TOOLS, VIEWS } from './layout.js';
-import { choiceFor, restoreComputed } from './table/columns.js';
+import { choiceFor, freshColumns, restoreComputed } from './table/columns.js';
 import { isOffered, showsHistory, showsTrace } from './scene.js';
 import { claimOf } from '../text/about.js';
 import { NODES_MAX } from '../viewer/picture/cluster.js';
@@ -17,14 +18,16 @@ import { NODES_MAX } from '../viewer/picture/cluster.js';
  * @param {import('./shell/settings.js').Look & Pick<import('./stage.js').StageOptions, 'wanted'>} options
  * @returns {Shown}
  */
-export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces, notices, own }, options) {
-  const { relations, sheets, module } = lab.setup;
+export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces, notices, own, cards }, options) {
+  const { relations, sheets } = lab.setup;
   const atStart = notices.join(' ');
   const asked = options.tab === 'state' && showsHistory(lab) ? 'clients' : options.tab;
   const first = tabOf(lab, VIEWS.find((one) => one.id === tab)?.id ?? asked ?? usualTab(lab, options));
   const tool = /** @type {(keyof typeof TOOLS)[]} */ (Object.keys(TOOLS)).find((id) => id === options.tool);
   const frame = first === 'over-time' && !lab.realTime ? lab.status().frame : undefined;
   const isExact = options.tab === null && tab === '' && !options.isFramed && first === 'over-time';
+  // A stored run has its author's tables, and no other for the shown step.
+  const isPlacedAnew = (isPlaced || isLinked) && !cards?.tables[lab.status().branch];
   return {
     isExact,
     tab: first,
@@ -39,7 +42,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     declared: own?.home ?? null,
     home: own?.isCluster ? own.home.cards : null,
     snapFrom: isPlaced || isLinked || isExact ? undefined : frame,
-    placedFrame: isPlaced || isLinked ? frame : undefined,
+    placedFrame: isPlacedAnew ? frame : undefined,
     failure: undefined,
     isExplained: null,
     followed: null,
@@ -48,15 +51,9 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     logFrom: null,
     isLogBrief: false,
     logNode: '',
-    columnChoice: choiceFor(module),
-    named: [],
-    isNamedByGuide: false,
+    ...columnState(lab, cards?.computed),
     steps: null,
     comparison: null,
-    computed: restoreComputed(lab),
-    columnError: '',
-    usedColumns: new Set(),
-    nonzeroColumns: new Set(),
     menuNode: null,
     isFollowing: !isPlaced,
     isNarrow: false,
@@ -96,6 +93,18 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     verdicts: new Map(),
     ruleResults: null,
     tours: {},
+    ...(cards && restoredCards(lab, cards)),
+  };
+}
+
+/** @param {Lab} lab @param {string[] | undefined} computed - the conditions that a stored run has */
+function columnState(lab, computed) {
+  return {
+    ...freshColumns(),
+    columnChoice: choiceFor(lab.setup.module),
+    computed: restoreComputed(lab, computed),
+    isNamedByGuide: false,
+    columnError: '',
   };
 }
 

@@ -74,6 +74,7 @@ import { fullIds } from './saved/short-id.js';
  * @property {boolean} [isBrokenStory] - the script has tables for the run with the wanted rules
  * @property {boolean} isFree - the cluster runs without a scenario
  * @property {import('./saved/link.js').Comparison} [comparison] - to be shown
+ * @property {import('./saved/kept-cards.js').KeptCards | undefined} [cards] - what a stored run has of its author's
  * @property {import('./saved/journal.js').Traces | null} traces - the branch metadata of a restored run
  */
 

@@ -5,6 +5,7 @@
 
 import { EngineError } from '../engine/engine-error.js';
 import { firstDifference, fromFrame } from './saved/fingerprints.js';
+import { cardsToRestore } from './saved/kept-cards.js';
 import { FRAMES_MAX, replay, runTo } from './saved/journal.js';
 import { isDecided } from './failure/verdict.js';
 
@@ -40,7 +41,8 @@ export async function reopenLink(lab, link, signal, watcher) {
     notices.push(`The link leads to step ${frame}, but this run ${ends} at step ${status.frame}.`);
   }
   const combined = joined(notices, link.version, isStopped || columns === null ? link.version : lab.setup.version);
-  return { lab, notices: combined, unit, tab: seen.tab, isPlaced: true, isLinked: true, isFree, traces: null };
+  const cards = cardsToRestore(link.cards, !isStopped && notices.length === lab.warnings.length);
+  return { lab, notices: combined, unit, tab: seen.tab, isPlaced: true, isLinked: true, isFree, traces: null, cards };
 }
 
 /**
@@ -66,7 +68,8 @@ export async function reopenRecord(lab, record, signal, watcher) {
   }
   if (failure !== '') notices.push(failure);
   const combined = joined(notices, isStopped ? lab.setup.version : record.version, lab.setup.version);
-  return { lab, notices: combined, unit, tab, isPlaced: true, isLinked: true, isFree, traces };
+  const cards = cardsToRestore(record.cards, notices.length === lab.warnings.length);
+  return { lab, notices: combined, unit, tab, isPlaced: true, isLinked: true, isFree, traces, cards };
 }
 
 /**

@@ -35,7 +35,7 @@
  *   | {do: 'relation', relation: string}
  *   | {do: 'sheet', sheet: string}
  *   | {do: 'sheet-node', node: string}
- *   | {do: 'scroll', by: -1 | 1} | {do: 'all-tables'} | {do: 'table-node', node: number, frame: number}
+ *   | {do: 'scroll', by: -1 | 1} | {do: 'all-tables'}
  *   | {do: 'record', untilMs?: number | undefined}
  *   | {do: 'log-from', from: number}
  *   | {do: 'log-node', node: string}

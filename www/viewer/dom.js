@@ -7,7 +7,7 @@
  * @typedef {{do: 'seek', frame: number, branch?: number, isEnd?: boolean}
  *   | {do: 'seek-time', timeMs: number, frame?: number, isFinal: boolean}
  *   | {do: 'explain', isOpen: boolean, frame?: number}
- *   | {do: 'node-menu', node: number}
+ *   | {do: 'node-menu', node: number} | {do: 'table-node', node: number, frame: number}
  *   | {do: 'column-menu'}
  *   | {do: 'rename', branch: number, name: string}
  *   | {do: 'remove-branch', branch: number, isGone: boolean}

@@ -1,7 +1,7 @@
 // Bundles the element into the npm package, with its types and the scenarios' previews. It needs the glue of the trace
 // reader and of the runtime, and covers the protocols whose modules are built.
 
-import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, announced } from '../shell.mjs';
@@ -79,6 +79,7 @@ async function bundleElement(keys) {
   });
   importAtOnce(metafile, 'pkg/element.js');
   writeSingleProtocolEntries(keys);
+  await bundleViewer();
   await bundleWorker(PKG);
   await bundlePluginHost(PKG);
   await writeTypes(PKG);
@@ -88,6 +89,20 @@ async function bundleElement(keys) {
     writeFileSync(path.join(PKG, name), readText(path.join(ROOT, name)));
   }
   writeFileSync(CHANGELOG, readText(path.join(ROOT, 'CHANGELOG.md')));
+}
+
+/** `consensus-lab/viewer` is one file with its styles, which shares no chunk with the element. */
+async function bundleViewer() {
+  const { version } = JSON.parse(readText(path.join(ROOT, 'package.json')));
+  await bundle({
+    entryPoints: [path.join(WWW, 'viewer', 'index.js')],
+    outfile: path.join(PKG, 'viewer.js'),
+    define: { 'globalThis.CONSENSUS_LAB_VERSION': JSON.stringify(version) },
+    // publint overlooks a minified `}export{`, and would take the module for CommonJS.
+    footer: { js: 'export {};' },
+    plugins: [moduleBesideIt({ glue: 'inside', pkg: './' })],
+  });
+  copyFileSync(path.join(WWW, 'viewer', 'api.d.ts'), path.join(PKG, 'viewer.d.ts'));
 }
 
 /**

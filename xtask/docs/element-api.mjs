@@ -64,6 +64,13 @@ export const METHODS = [
     words: 'Finds the first frame in which two branches differ.',
   },
   {
+    name: 'cards',
+    takes: '',
+    gives: 'Promise<Cards>',
+    words:
+      'Returns the cards of the shown branch as plain JSON, for [the viewer](#the-viewer). Of more than 100, it has those up to the shown one.',
+  },
+  {
     name: 'toURL',
     takes: 'base?: string, options?: { source?: boolean }',
     gives: 'Promise<string>',

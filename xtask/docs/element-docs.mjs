@@ -89,8 +89,9 @@ export function elementTypes() {
   const methods = METHODS.map(({ name, takes, gives, words }) => `${comment(words)}  ${name}(${takes}): ${gives};\n`);
   const events = EVENTS.map(({ name, detail, words }) => `${comment(words)}  '${name}': CustomEvent<${detail}>;\n`);
   return `${HEAD}import type { Diagnostic, Difference, Lab, Outcome, Status } from './types/messages.js';
+import type { Cards } from './viewer.js';
 
-export type { Diagnostic, Difference, Lab, Outcome, Status };
+export type { Cards, Diagnostic, Difference, Lab, Outcome, Status };
 
 /** The element's options. Each is both an attribute and a property. */
 export interface ConsensusLabProperties {

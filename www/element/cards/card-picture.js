@@ -5,7 +5,7 @@
 import { resizeRing } from '../../viewer/picture/cluster.js';
 import { connectionsOf } from '../../viewer/picture/ground.js';
 import { slotsFor } from '../../viewer/picture/layout.js';
-import { edgesOf, layOutTree } from '../../viewer/picture/tree.js';
+import { edgesOf } from '../../viewer/picture/tree.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
@@ -49,7 +49,8 @@ export function slotsOf({ lab, layout, model: { status } }, frame) {
  * The data of a card's picture. That of a written table has no lines but the protocol's present connections.
  * @param {import('../scene.js').Scene} scene
  * @param {import('./card-plan.js').Tables} series
- * @param {import('./card-plan.js').Described} card
+ * @param {{table: import('./table-series.js').Table, plan: import('../../engine/messages.js').CardPlan, frame: Frame}} card
+ * @returns {import('../../viewer/cards/card.js').CardPicture}
  */
 export function pictureOf(scene, { tables, explanation }, { table, plan, frame }) {
   const { lab, shown } = scene;
@@ -60,8 +61,8 @@ export function pictureOf(scene, { tables, explanation }, { table, plan, frame }
   const links = linkRelation ? lab.grid(linkRelation, { frame: at }) : null;
   const styled = (/** @type {typeof plan.messages} */ all) => all.map(([message, style]) => ({ ...message, ...style }));
   const messages = { named: styled(plan.caption.messages), messages: styled(plan.messages) };
-  const common = { ...messages, frame: { ...frame, cuts: plan.cuts }, sides: plan.sides, slots, links };
-  if (table.written) return { ...common, lines: [], arrange: undefined };
+  const common = { ...messages, cuts: plan.cuts, slots, links };
+  if (table.written) return { ...common, lines: [], tree: null };
   // A later state of the tree keeps the nodes in place while it grows.
   const grown = treeAt(lab, shown.isFree || shown.home ? at : (explanation?.frame ?? tables.at(-1)?.frame ?? 0));
   const tree = grown && treeAt(lab, at);
@@ -70,9 +71,7 @@ export function pictureOf(scene, { tables, explanation }, { table, plan, frame }
   const lines = shape
     ? edgesOf(tree?.nodes ?? [], names).filter(({ a, b }) => isUp(a) && isUp(b))
     : closedConnections(lab, frame, connectionsOf(links, rows));
-  /** @type {import('../../viewer/picture/cluster.js').ClusterData['arrange']} */
-  const arrange = shape && slots > RING_NODES_MAX ? (size) => layOutTree(shape.nodes, names, size) : undefined;
-  return { ...common, lines, arrange };
+  return { ...common, lines, tree: shape && slots > RING_NODES_MAX ? shape.nodes : null };
 }
 
 /**

@@ -1,8 +1,10 @@
 /**
  * Asks the core what the card of a table shows, and adds what only the page knows: the columns of the reader and of the
- * home screen, and whether tables are headed by their steps. The strip, the printout and the exports all draw this.
+ * home screen, and whether tables are headed by their steps. The strip, the printout, the viewer and the exports all
+ * get their cards from here.
  */
 
+import { pictureOf } from './card-picture.js';
 import { namedFor } from '../table/columns.js';
 import { withViolations } from '../failure/failures.js';
 import { clockOf, isCounted } from '../scene.js';
@@ -15,10 +17,16 @@ import { cardColumns, indicesOf } from './card-columns.js';
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
 /** @typedef {import('./table-series.js').Table} Table */
 /** @typedef {Pick<import('./table-series.js').Series, 'tables' | 'mainCount' | 'explanation'>} Tables */
-/** @typedef {ReturnType<typeof describeCard>} Described */
 
-/** @param {Scene} scene @param {Tables} series @param {number} index */
-export function describeCard(scene, { tables, mainCount, explanation }, index) {
+/**
+ * @param {Scene} scene
+ * @param {Tables} series
+ * @param {number} index
+ * @param {boolean} hasPicture
+ * @returns {import('../../viewer/cards/card.js').Card}
+ */
+export function cardOf(scene, series, index, hasPicture) {
+  const { tables, mainCount, explanation } = series;
   const { lab, shown, model } = scene;
   const { setup } = lab;
   const table = tables[index] ?? { frame: 0, since: 0 };
@@ -50,13 +58,21 @@ export function describeCard(scene, { tables, mainCount, explanation }, index) {
     named: columns,
     choice: shown.columnChoice,
   });
+  const { badge, sides, requests, caption, health } = plan;
   return {
-    table,
-    plan,
-    frame,
-    marked: plan.since === frame.since ? frame : frameSince(plan.since),
+    number: index + 1,
     when: showsSteps(scene) ? stepLabel : clockOf(lab)(timeOf(scene, table, frame)),
-    preferences: { ranks, columns, isNamed: columns.length > 0, isWhole: Boolean(written) },
+    badge,
+    frame,
+    rows: plan.since === frame.since ? null : frameSince(plan.since).rows,
+    sides,
+    columns: { ranks: [...ranks], named: columns, isWhole: Boolean(written) },
+    picture: hasPicture ? pictureOf(scene, series, { table, plan, frame }) : null,
+    requests,
+    hasRequestLine: Boolean(requests || shown.home || lab.realTime),
+    caption,
+    mistake: table.instead ? { instead: table.instead, messages: table.messages ?? [] } : null,
+    health,
   };
 }
 

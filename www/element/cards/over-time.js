@@ -2,8 +2,7 @@
  * Feeds the Over time view: the tables of the shown branch.
  */
 
-import { pictureOf } from './card-picture.js';
-import { describeCard, showsSteps, timeOf } from './card-plan.js';
+import { cardOf, showsSteps, timeOf } from './card-plan.js';
 import { noteUsedColumns } from '../table/columns.js';
 import { loadedSteps } from '../failure/failures.js';
 import { cardEm, isAction } from './home-tables.js';
@@ -11,15 +10,8 @@ import { drawLiveCard } from './live-card.js';
 import { isInteractive, showsTrace } from '../scene.js';
 import { isUnrecorded } from './table-series.js';
 import { stopsOf } from '../../run/play/stops.js';
-import { renderCaption } from '../../viewer/cards/caption.js';
-import { NODES_MAX, renderCluster } from '../../viewer/picture/cluster.js';
-import { h } from '../../viewer/dom.js';
-import { addMistake } from '../../view/failure/explanation.js';
-import { renderHealthReason } from '../../viewer/cards/health.js';
+import { NODES_MAX } from '../../viewer/picture/cluster.js';
 import { closeOverTime, renderOverTime } from '../../viewer/cards/strip.js';
-import { asCard } from '../../viewer/parts/card-table.js';
-import { renderTable } from '../../viewer/table/parts-table.js';
-import { renderRequestLine } from '../../viewer/cards/request-line.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('./card-plan.js').Tables} Tables */
@@ -31,10 +23,9 @@ export function drawOverTime(scene) {
   const { series, home } = shown;
   if (isUnrecorded(scene)) send({ do: 'record' });
   if (!series || (shown.isSkimmed && layout.panes['over-time'].firstChild)) return;
-  const { tables, mainCount, isPending, explanation } = series;
+  const { tables, isPending, explanation } = series;
   const current = tables.findLastIndex(({ frame }) => frame <= status.frame);
   const isAuthored = stopsOf(shown, status).length > 0;
-  const isWritten = tables.some(({ written }) => written);
   const isRealTime = lab.realTime?.presentMs(status) !== undefined;
   const hasLiveCard =
     isRealTime || (shown.isFree && shown.controls === 'full' && !shown.isGuided && !isAuthored && !showsTrace(lab));
@@ -62,15 +53,15 @@ export function drawOverTime(scene) {
     loadedSteps()?.(scene, explanation);
     return;
   }
-  const cards = cardsData(scene, series);
+  const strip = stripOf(scene, series);
   const ownColumns = [...shown.columnChoice, ...shown.computed, ...shown.named];
-  const look = [cards.hasPictures, isWritten, showsSteps(scene), shown.controls, Boolean(home), hasLiveCard];
+  const look = [strip.hasPictures, strip.isWritten, showsSteps(scene), shown.controls, Boolean(home), hasLiveCard];
   const edition = [status.branch, explanation?.frame, ...look, ...ownColumns].join();
   renderOverTime(
     layout.panes['over-time'],
     {
-      ...cards,
-      mainCount,
+      ...strip,
+      ...cardsData(scene, series),
       current,
       isSelected: (isAtTable || isPlaying) && !isAtLiveCard,
       isWaiting: isPending || isPlaying || isRealTime,
@@ -80,12 +71,9 @@ export function drawOverTime(scene) {
       drawLiveCard: hasLiveCard ? (host) => drawLiveCard(scene, host, edition) : null,
       leastEm: home ? { card: cardEm(home.tables), live: cardEm(home.live) } : null,
       lastAction: hasLiveCard ? marks.findLast(isAction)?.frame : undefined,
-      hasOwnColumns: ownColumns.length > 0 || isWritten,
-      isWritten,
-      nodes: shown.rowsMax,
-      named: explanation?.nodes,
+      opensAt: shown.opensAt,
       onView: (inView) => {
-        shown.strip = inView;
+        Object.assign(shown, { strip: inView, opensAt: undefined });
         scene.redraw();
       },
     },
@@ -93,19 +81,37 @@ export function drawOverTime(scene) {
   );
 }
 
+/** How a strip shows these tables. @param {Scene} scene @param {Tables} series @returns {import('../../viewer/index.js').Deck['strip']} */
+export function stripOf({ shown }, { tables, mainCount, explanation }) {
+  const isWritten = tables.some(({ written }) => written);
+  return {
+    // Below a guide's card, the pictures would push the captions out of sight.
+    hasPictures: shown.canPicture && !shown.isGuided && shown.rowsMax <= NODES_MAX,
+    hasOwnColumns: isWritten || shown.columnChoice.size + shown.computed.length + shown.named.length > 0,
+    isWritten,
+    mainCount,
+    nodes: shown.rowsMax,
+    named: explanation?.nodes,
+  };
+}
+
 /** @param {Scene} scene @param {Tables} series @returns {import('../../viewer/cards/strip.js').CardsData} */
 export function cardsData(scene, series) {
-  const { shown, model } = scene;
+  const { lab, shown, model } = scene;
+  const { hasPictures } = stripOf(scene, series);
   // An assertion can fail at a frame that already has its table.
   const failures = new Set(model.marks.filter(({ kind }) => kind === 'failure').map(({ frame }) => frame));
   return {
+    setup: lab.setup,
     tables: series.tables.map(({ frame, since }) => ({ frame, key: `${since}.${frame}.${failures.has(frame)}` })),
-    // Below a guide's card, the pictures would push the captions out of sight.
-    hasPictures: shown.canPicture && !shown.isGuided && shown.rowsMax <= NODES_MAX,
+    hasPictures,
     hasWhy: shown.controls === 'full' && !shown.isGuided,
-    fill: (index, hosts) => {
+    isInteractive: isInteractive(scene),
+    cardAt: (index) => {
       try {
-        return fillCard(scene, series, index, hosts);
+        const card = cardOf(scene, series, index, hasPictures);
+        noteUsedColumns({ shown, model: card });
+        return card;
       } catch (error) {
         // The strip can still scroll after its run has been closed.
         if (error instanceof DOMException && error.name === 'AbortError') return null;
@@ -113,41 +119,4 @@ export function cardsData(scene, series) {
       }
     },
   };
-}
-
-/**
- * @param {Scene} scene
- * @param {Tables} series
- * @param {number} index
- * @param {import('../../viewer/cards/strip.js').CardHosts} hosts
- * @returns {import('../../viewer/cards/strip.js').Card}
- */
-function fillCard(scene, series, index, hosts) {
-  const { lab, shown } = scene;
-  const card = describeCard(scene, series, index);
-  const { table, plan, frame, marked, when, preferences } = card;
-  const { badge, sides, caption, requests, health } = plan;
-  noteUsedColumns({ shown, model: { frame } });
-  const still = { setup: lab.setup, caption: when, isInteractive: isInteractive(scene), isCompact: true };
-  /** @type {Scene['send']} */
-  const send = (command) => {
-    const isMenu = typeof command !== 'string' && command.do === 'node-menu';
-    scene.send(isMenu ? { do: 'table-node', node: command.node, frame: table.frame } : command);
-  };
-
-  /** @type {import('../../viewer/cards/strip.js').Card['drawTable']} */
-  const drawTable = (nodes) =>
-    renderTable(hosts.table, asCard({ ...still, ...preferences, frame: marked, nodes }, sides), send);
-  const picture = hosts.picture && pictureOf(scene, series, card);
-  if (hosts.picture && picture)
-    renderCluster(hosts.picture, { ...still, ...picture, atMs: frame.timeMs, rate: 0 }, send);
-  if (requests || shown.home || lab.realTime) renderRequestLine(hosts.requests, requests);
-
-  const names = frame.rows.map(({ name }) => name);
-  renderCaption(hosts.caption, { caption, names, isTitled: true, hasEvents: true });
-  hosts.caption.querySelector('.label')?.remove();
-  if (caption.headline === '') hosts.caption.querySelector('h3')?.remove();
-  if (table.instead) addMistake(hosts.caption, table, names);
-  if (health) renderHealthReason(hosts.caption.appendChild(h('div', { class: 'health-reason' })), health, names);
-  return { when, badge, frame, hasTree: picture?.arrange !== undefined, drawTable };
 }

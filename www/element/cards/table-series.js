@@ -44,7 +44,8 @@ import { hasSteps } from '../../text/chain.js';
  * @typedef {object} Seen
  * @property {Table[]} usual - all tables
  * @property {string} extent - identifies how much of the run `usual` covers
- * @property {number} [judged] - the last frame that the home screen has considered for a table
+ * @property {number} [judged] - the last frame that the home screen, or the author of a stored run, has considered for a table
+ * @property {number} [covered] - no frame up to this one is still to get a table
  * @property {Table[]} added - those of steps that the reader or the author has asked for
  * @property {boolean} [showsMain] - whether the main tables are shown; undefined until the first are shown
  * @property {boolean} [hasTimes] - the tables are headed by their times
@@ -169,12 +170,13 @@ function extend({ lab, shown, model: { status, isPlaying, isToRun, frame } }, se
   const frames = isGrowing && !hasJustStarted ? lab.tables() : tablesToEnd(lab, status, kept.at(-1)?.frame);
   const fresh = frames.filter((at) => at > Math.max(seen.judged ?? -1, (shown.home && kept.at(-1)?.frame) || -1));
   Object.assign(seen, { extent, usual: shown.home ? kept : appended(kept, fresh) });
-  if (!shown.home) return;
   for (const at of fresh) {
+    if (!shown.home) break;
     const table = { frame: at, since: kept.at(-1)?.frame ?? 0 };
     if (isNews(lab, shown.home, table)) kept.push(table);
     seen.judged = at;
   }
+  seen.covered = isGrowing ? Math.max(seen.judged ?? 0, seen.usual.at(-1)?.frame ?? 0) : status.frames;
 }
 
 /**

@@ -2,7 +2,7 @@
  * Handles browser events for an open element (keys, resizing, visibility) by sending commands or requesting a redraw.
  */
 
-import { followBackdrop } from '../shell/backdrop.js';
+import { followBackdrop } from '../../viewer/backdrop.js';
 import { keepClear } from './focus.js';
 import { hasStaticFigure } from '../shell/static-figure.js';
 import { loadedPanes } from '../load-parts.js';

@@ -34,10 +34,6 @@ export function drawTimeline(scene, stops) {
   const scale = numbered ? byNumber(scene, numbered, { isStrip, hasNow }) : byTime(scene);
   const { outages, isComplete } = outagesOf(scene, numbered);
   if (!isComplete) scene.redraw();
-  const timeOf = (/** @type {number} */ frame) => model.marks.find((mark) => mark.frame >= frame)?.timeMs ?? nowMs;
-  // The card that shows a recovery comes a few steps after it.
-  const endOf = (/** @type {number} */ frame) => numbered?.find((moment) => moment.frame >= frame)?.frame ?? frame;
-  const placeFrame = (/** @type {number} */ frame) => scale.place({ frame, timeMs: numbered ? 0 : timeOf(frame) });
   renderTimeline(
     layout.timeline,
     {
@@ -45,7 +41,7 @@ export function drawTimeline(scene, stops) {
       scale: `${status.branch}.${shown.hasAuthor}.${model.marks.length}.${outages.length}.${outages.at(-1)?.to}.${scale.scale}`,
       now: hasNow && series?.isAtLiveCard ? null : { frame: status.frame, timeMs: nowMs },
       words: `${placeOf(scene)}, ${clockOf(lab)(nowMs)}: ${model.caption.headline}.`,
-      outages: () => outages.map(({ from, to }) => [placeFrame(from), to === Infinity ? 1 : placeFrame(endOf(to))]),
+      outages: () => placeOutages(model, outages, scale, numbered),
       inView: isStrip ? [series?.tables[strip.first]?.frame ?? 0, series?.tables[strip.last]?.frame ?? -1] : null,
       hits: shown.found?.branch === status.branch ? shown.found.hits : isStrip ? [] : stops,
       looks: MARKS,
@@ -56,6 +52,34 @@ export function drawTimeline(scene, stops) {
     },
     send,
   );
+}
+
+/**
+ * The time line of `count` cards from the index `first` on.
+ * @param {Scene} scene @param {readonly import('../cards/table-series.js').Table[]} tables @param {number} first @param {number} count
+ * @returns {import('../../viewer/index.js').Deck['timeline']}
+ */
+export function cardsTimeline(scene, tables, first, count) {
+  const moments = tables.slice(first, first + count).map(({ frame }, at) => ({ frame, number: first + at + 1 }));
+  const since = tables[first - 1]?.frame ?? -1;
+  const model = { ...scene.model, marks: scene.model.marks.filter(({ frame }) => frame > since) };
+  const scale = byNumber({ ...scene, model }, moments, { isStrip: true, hasNow: false });
+  let found = outagesOf(scene, moments);
+  while (!found.isComplete) found = outagesOf(scene, moments);
+  const outages = found.outages.filter(({ from, to }) => to > since && from <= (moments.at(-1)?.frame ?? 0));
+  return { pins: scale.marks(), outages: placeOutages(model, outages, scale, moments), looks: MARKS };
+}
+
+/**
+ * @param {Scene['model']} model @param {{from: number, to: number}[]} outages @param {Scale} scale @param {Numbered[]} [numbered]
+ * @returns {[from: number, to: number][]}
+ */
+function placeOutages({ marks, nowMs }, outages, scale, numbered) {
+  const timeOf = (/** @type {number} */ frame) => marks.find((mark) => mark.frame >= frame)?.timeMs ?? nowMs;
+  // The card that shows a recovery comes a few steps after it.
+  const endOf = (/** @type {number} */ frame) => numbered?.find((moment) => moment.frame >= frame)?.frame ?? frame;
+  const place = (/** @type {number} */ frame) => scale.place({ frame, timeMs: numbered ? 0 : timeOf(frame) });
+  return outages.map(({ from, to }) => [place(from), to === Infinity ? 1 : place(endOf(to))]);
 }
 
 /** An author's text says what goes wrong, so beside it no assertion has a mark. @param {Pick<Scene, 'shown' | 'model'>} scene */

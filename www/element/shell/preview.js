@@ -2,7 +2,7 @@
  * A plain table that the element shows until the lab has loaded.
  */
 
-import { isOnDarkPage } from './backdrop.js';
+import { isOnDarkPage } from '../../viewer/backdrop.js';
 import { fetchCss, lazySheet } from '../../viewer/css.js';
 
 /** @typedef {import('../../text/tables.js').Cells & {title: string, sentence: string}} Preview */

@@ -7,9 +7,11 @@
 
 /** A table with more columns than this, not counting names and timers, is wide. */
 const WIDE_COLUMNS = 7;
+/** More computed columns than a table can have. Each is tried, and a link may come from a stranger. */
+const RESTORED_MAX = 100;
 
 /**
- * The user's column choices, by module. They last while the page is open and are not stored in links.
+ * The user's column choices, by module. They last while the page is open. A link or a saved run has its own.
  * @type {Map<string, Map<number, boolean>>}
  */
 const choices = new Map();
@@ -30,12 +32,13 @@ const added = new Map();
 /**
  * Adds the computed columns of earlier runs to a newly opened lab.
  * @param {Lab} lab
+ * @param {string[]} [wanted] - those of a stored run, which replace them
  * @returns {string[]} the conditions that were added
  */
-export function restoreComputed(lab) {
+export function restoreComputed(lab, wanted = added.get(lab.setup.module) ?? []) {
   /** @type {string[]} */
   let conditions = [];
-  for (const condition of added.get(lab.setup.module) ?? []) {
+  for (const condition of wanted.slice(0, RESTORED_MAX)) {
     try {
       lab.compute([...conditions, condition]);
       conditions = [...conditions, condition];

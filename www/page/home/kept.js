@@ -35,7 +35,7 @@ export function keepCluster({ home: { key }, lab, element }, storedKey) {
   // Trails would take too long while the page closes, and a recording has checksums of its own.
   const saved = captureRun(
     lab,
-    { isFree: true, address: '', tab: 'over-time', unit: 'key', removed },
+    { isFree: true, address: '', tab: 'over-time', unit: 'key', removed, cards: element.keptCards },
     { hasTrails: false },
   );
   if ('text' in saved) setSetting(KEPT + key, saved.text, 'sessionStorage');

@@ -3,11 +3,8 @@
  * and the editor's module renders them as `consensus-lab render` does.
  */
 
-import { pictureOf } from '../../element/cards/card-picture.js';
-import { describeCard } from '../../element/cards/card-plan.js';
-import { nameOf } from '../../element/scene.js';
-import { recordStops } from '../../run/play/stops.js';
-import { appended, tablesToEnd } from '../../run/time/tables.js';
+import { cardOf } from '../../element/cards/card-plan.js';
+import { tablesOf, titleOf, upToShown } from '../../element/cards/deck.js';
 import { cardColumns } from '../../element/cards/card-columns.js';
 import { inOrder } from '../../viewer/parts/column-plan.js';
 import { failingNode } from '../../viewer/parts/failing.js';
@@ -37,12 +34,11 @@ export async function figureOfRun(element) {
   const scene = await sceneOf(element);
   const series = await tablesOf(scene);
   const { tables } = series;
-  if (tables.length === 0) throw new Error('Nothing has happened yet. Go to a later step.');
-  const count = tables.every(({ written }) => written) ? tables.length : Math.min(CARDS_MAX, tables.length);
-  const current = tables.findLastIndex(({ frame }) => frame <= scene.model.status.frame);
-  const first = Math.max(0, current + 1 - count);
-  const cards = Array.from({ length: count }, (_, offset) => tableCard(scene, series, first + offset));
-  const notes = count < tables.length ? [`Tables ${first + 1} to ${first + count} of ${tables.length}.`] : [];
+  const indices = upToShown(scene, series, tables.every(({ written }) => written) ? tables.length : CARDS_MAX);
+  const cards = indices.map((index) => tableCard(scene, series, index));
+  const [first = 0] = indices;
+  const notes =
+    cards.length < tables.length ? [`Tables ${first + 1} to ${first + cards.length} of ${tables.length}.`] : [];
   return { title: titleOf(scene), cards, notes };
 }
 
@@ -95,55 +91,35 @@ export async function sceneOf(element) {
   return detail.scene;
 }
 
-/** The tables of Over time, also while another view is shown. @param {Scene} scene @returns {Promise<Tables>} */
-async function tablesOf({ lab, shown, model: { status } }) {
-  const { series, written } = shown;
-  if (series && !series.steps && !series.isPending) return series;
-  if (written.length === 0 || status.branch !== 0 || shown.hasActions)
-    return { tables: appended([], tablesToEnd(lab, status)), mainCount: 0 };
-  const frames = written.map(({ frame }) => frame);
-  const { length } = await recordStops(lab, frames, new AbortController().signal);
-  const tables = written
-    .slice(0, length)
-    .map((table) => ({ frame: table.frame, since: table.since, timeMs: table.timeMs ?? undefined, written: table }));
-  return { tables, mainCount: 0 };
-}
-
-/** @param {Scene} scene */
-function titleOf({ lab: { setup }, model: { status } }) {
-  return status.branch === 0 ? setup.title : `${setup.title} (branch “${nameOf(status, status.branch)}”)`;
-}
-
-/** @param {Scene} scene @param {Tables} series @param {number} index */
+/** A card in the renderer's form. @param {Scene} scene @param {Tables} series @param {number} index */
 function tableCard(scene, series, index) {
   const { setup } = scene.lab;
-  const card = describeCard(scene, series, index);
-  const { table, plan, frame, marked, when, preferences } = card;
-  const { named, messages, links, lines } = pictureOf(scene, series, card);
-  const { caption, health } = plan;
+  const card = cardOf(scene, series, index, true);
+  const { frame, columns, caption, mistake, health } = card;
+  const { named, messages, cuts, links, lines } = /** @type {NonNullable<typeof card.picture>} */ (card.picture);
   const hub = setup.columns.findIndex(({ id }) => id === setup.appearance.hubColumn);
-  const ranked = [...preferences.ranks].map(([index, rank]) => ({ index, rank }));
+  const ranked = columns.ranks.map(([index, rank]) => ({ index, rank }));
   return {
     frame: frame.frame,
     since: frame.since,
-    when,
-    badge: plan.badge,
-    rows: marked.rows,
+    when: card.when,
+    badge: card.badge,
+    rows: card.rows ?? frame.rows,
     failingNode: failingNode(frame),
-    sides: plan.sides,
-    cuts: plan.cuts,
+    sides: card.sides,
+    cuts,
     activeFaults: frame.activeFaults,
     network: frame.network,
     connections: throughHubs([...connectionsOf(links, frame.rows), ...lines], frame.rows, hub),
     hasNamedMessages: named.length > 0,
     messages: named.length > 0 ? named : messages,
     columns: setup.columns,
-    shown: inOrder(setup, preferences, ranked),
+    shown: inOrder(setup, { columns: columns.named, isNamed: columns.named.length > 0 }, ranked),
     indexPrefix: setup.appearance.indexPrefix,
-    requests: plan.requests,
+    requests: card.requests,
     headline: caption.headline,
-    instead: table.instead ?? '',
+    instead: mistake?.instead ?? '',
     text: caption.text,
-    notes: [...((table.instead && table.messages) || []), ...(health ? [`${health.headline}. ${health.text}`] : [])],
+    notes: [...(mistake?.messages ?? []), ...(health ? [`${health.headline}. ${health.text}`] : [])],
   };
 }

@@ -132,7 +132,12 @@ async function itf(element) {
 async function savedRun(element) {
   await element.pause();
   const lab = /** @type {JournalledLab} */ (await element.ready);
-  const written = captureRun(lab, { isFree: element.isFree, address: '', ...element.shownView });
+  const written = captureRun(lab, {
+    isFree: element.isFree,
+    address: '',
+    ...element.shownView,
+    cards: element.keptCards,
+  });
   if ('error' in written) throw new Error(`This run cannot be saved: ${written.error}.`);
   return written.text;
 }

@@ -80,7 +80,11 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
     // Computing the trails of a run that is still growing would make it stutter. A home cluster is saved while its
     // page closes, which leaves no time for them.
     const hasTrails = !isHome(run) && (element.paused || document.hidden);
-    const saved = captureRun(lab, { isFree: element.isFree, address, ...element.shownView }, { hasTrails });
+    const saved = captureRun(
+      lab,
+      { isFree: element.isFree, address, ...element.shownView, cards: element.keptCards },
+      { hasTrails },
+    );
     if ('error' in saved && !slot.isTooLarge)
       warn(`This run is not saved any more: ${saved.error}. The last saved state stays.`);
     slot.isTooLarge = 'error' in saved;

@@ -15,14 +15,15 @@ import { isDecided } from '../failure/verdict.js';
 /**
  * The URL fragment that leads to the shown frame. It carries the shown branch only, unless two are being compared.
  * @param {JournalledLab} lab
- * @param {{unit: 'key' | 'all', isFree: boolean, tab: string, hasActions: boolean, removed?: Set<number>}} view
+ * @param {{unit: 'key' | 'all', isFree: boolean, tab: string, hasActions: boolean, removed?: Set<number>,
+ *   cards?: import('./kept-cards.js').KeptCards | undefined}} view
  * @param {import('./link.js').Comparison | null} [comparison]
  * @param {{hasSource: boolean}} [content] - without its source, a plug-in's run opens only where that code is open
  * @throws {Error} if the run is too long for a link
  */
 export async function captureLink(
   lab,
-  { unit, isFree, tab, hasActions, removed },
+  { unit, isFree, tab, hasActions, removed, cards },
   comparison = null,
   content = { hasSource: true },
 ) {
@@ -45,12 +46,14 @@ export async function captureLink(
     isFree,
     seen: { frames, isEnded: isDecided(status.outcome), branch: status.branches[branch]?.name ?? '', tab },
     ...storedPlugin(lab.setup, content),
+    // A comparison's saved run has the cards of all branches.
+    cards: cards && !comparison ? { ...cards, tables: [cards.tables[branch] ?? null] } : undefined,
   };
   if (!comparison) return writeLink(kept);
   const { captureRun } = await import('./capture.js');
   // The comparison is played with the link's own code.
   const plugin = storedPlugin(lab.setup, { hasSource: false });
-  const run = captureRun(lab, { isFree, address: '', tab, unit, removed: [...(removed ?? [])], ...plugin });
+  const run = captureRun(lab, { isFree, address: '', tab, unit, removed: [...(removed ?? [])], cards, ...plugin });
   if ('error' in run) throw new Error(`This comparison does not fit into a link: ${run.error}.`);
   return writeLink({ ...kept, comparison: { ...comparison, run: run.text } });
 }

@@ -10,7 +10,7 @@ import { writeRecord } from './record.js';
 /**
  * The text of a saved run, with all branches.
  * @param {JournalledLab} lab
- * @param {Pick<import('./record.js').Record, 'isFree' | 'address' | 'tab' | 'unit' | 'removed' | 'plugin'>} view
+ * @param {Pick<import('./record.js').Record, 'isFree' | 'address' | 'tab' | 'unit' | 'removed' | 'plugin' | 'cards'>} view
  * @param {{hasTrails?: boolean}} [options] - without trails only the shown frame can be verified
  */
 export function captureRun(lab, view, { hasTrails = true } = {}) {

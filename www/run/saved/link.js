@@ -6,6 +6,7 @@
 
 import { crc32 } from '../../engine/crc32.js';
 import { isTrail } from './fingerprints.js';
+import { isKeptCards } from './kept-cards.js';
 
 /**
  * What a link carries.
@@ -21,6 +22,7 @@ import { isTrail } from './fingerprints.js';
  * @property {boolean} isFree - the cluster ran without a scenario
  * @property {Seen} seen
  * @property {import('../plugin-code.js').StoredPlugin} [plugin]
+ * @property {import('./kept-cards.js').KeptCards | undefined} [cards]
  * @property {Comparison & {run: string}} [comparison] - `run` is a saved run, which has the other branch
  */
 /**
@@ -34,11 +36,19 @@ import { isTrail } from './fingerprints.js';
  */
 /** @typedef {{kept: Kept} | {error: string}} Reading */
 
-/** Format 3 adds `plugin`, and format 4, which only links have, `comparison`. */
-export const [PLUGIN_FORMAT, FORMAT] = [3, 4];
-/** The oldest format that has all the fields, so that older versions read what they can. */
-export const formatOf = (/** @type {{plugin?: unknown, comparison?: unknown}} */ { plugin, comparison }) =>
-  comparison ? FORMAT : plugin ? PLUGIN_FORMAT : 2;
+/** Format 3 adds `plugin`, format 4, which only links have, `comparison`, and format 5 `cards`. */
+export const [PLUGIN_FORMAT, COMPARISON_FORMAT, FORMAT] = [3, 4, 5];
+
+/**
+ * The oldest format that has all the fields, so that older versions read what they can.
+ * @param {{plugin?: unknown, comparison?: unknown, cards?: unknown}} fields
+ */
+export function formatOf({ plugin, comparison, cards }) {
+  if (cards) return FORMAT;
+  if (comparison) return COMPARISON_FORMAT;
+  return plugin ? PLUGIN_FORMAT : 2;
+}
+
 /** The prefix of a link of any format, possibly truncated. */
 const PREFIX = /^v(\d*)(?:\.|$)/;
 /** Limits on the length of a fragment and on its decompressed size. */
@@ -119,7 +129,7 @@ export async function linkAt(url, { frame, fingerprint }) {
   const [page = '', fragment = ''] = url.split('#');
   const reading = await readLink(fragment);
   return reading && 'kept' in reading
-    ? page + (await writeLink({ ...reading.kept, frame, fingerprint, comparison: undefined }))
+    ? page + (await writeLink({ ...reading.kept, frame, fingerprint, comparison: undefined, cards: undefined }))
     : url;
 }
 
@@ -137,12 +147,13 @@ function fromFormat1([version, script, frame, , unit, isFree, seen]) {
  * @returns {Reading}
  */
 function validated(
-  { version, script, settings, frame, columns, fingerprint, trail, unit, isFree, seen, plugin, comparison },
+  { version, script, settings, frame, columns, fingerprint, trail, unit, isFree, seen, plugin, comparison, cards },
   format,
 ) {
   const isValid =
     hasValidPlugin(plugin, format) &&
-    (format === FORMAT ? isComparison(comparison) : comparison === undefined) &&
+    hasValidCards(cards, format) &&
+    (format === COMPARISON_FORMAT ? isComparison(comparison) : comparison === undefined) &&
     [version, script, fingerprint].every((text) => typeof text === 'string') &&
     (settings === null || typeof settings === 'string') &&
     Number.isSafeInteger(frame) &&
@@ -151,7 +162,7 @@ function validated(
     (trail === null || isTrail(trail));
   if (!isValid) return { error: 'This link does not point into a run.' };
   const view = { unit: unit === 'all' ? unit : 'key', isFree: isFree === true, seen: seenOf(seen, frame) };
-  const added = { ...(plugin && { plugin }), ...(comparison && { comparison }) };
+  const added = { ...(plugin && { plugin }), ...(comparison && { comparison }), ...(cards && { cards }) };
   return { kept: { version, script, settings, frame, columns, fingerprint, trail, ...view, ...added } };
 }
 
@@ -163,7 +174,12 @@ function isComparison({ run, a, b, at, search }) {
   return [a, b, at].every((one) => Number.isInteger(one) && one >= 0) && texts.every((one) => typeof one === 'string');
 }
 
-/** Format 3 has a plug-in, and format 4 may have one. @param {any} plugin @param {number} format */
+/** @param {unknown} cards @param {number} format */
+export function hasValidCards(cards, format) {
+  return format === FORMAT ? isKeptCards(cards) : cards === undefined;
+}
+
+/** Format 3 has a plug-in, and later formats may have one. @param {any} plugin @param {number} format */
 export function hasValidPlugin(plugin, format) {
   if (plugin === undefined || format < PLUGIN_FORMAT) return plugin === undefined && format !== PLUGIN_FORMAT;
   const hasCode = plugin?.js === undefined ? Number.isInteger(plugin?.crc32) : typeof plugin.js === 'string';

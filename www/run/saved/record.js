@@ -7,7 +7,7 @@
 import { isTrail } from './fingerprints.js';
 import { FRAMES_MAX } from './journal.js';
 import { crc32 } from '../../engine/crc32.js';
-import { PLUGIN_FORMAT, formatOf, hasValidPlugin } from './link.js';
+import { COMPARISON_FORMAT, FORMAT, formatOf, hasValidCards, hasValidPlugin } from './link.js';
 
 /**
  * A user action, with the branch and frame at which it happened and the recorded length of the branch at that time.
@@ -35,6 +35,7 @@ import { PLUGIN_FORMAT, formatOf, hasValidPlugin } from './link.js';
  * @property {string} [tab] - the shown view
  * @property {'key' | 'all'} [unit] - the step unit
  * @property {number[]} [removed] - the branches that were deleted
+ * @property {import('./kept-cards.js').KeptCards | undefined} [cards]
  * @property {import('../plugin-code.js').StoredPlugin} [plugin]
  */
 
@@ -70,8 +71,8 @@ export function readRecord(stored) {
   const head = /^consensus-lab run (\d+) (\d+) ([0-9a-f]{8})(?:\n|$)/.exec(stored);
   if (!head) return { error: 'it is not a saved run' };
   const [line, kind, length, sum] = head;
-  if (Number(kind) > PLUGIN_FORMAT) return { error: `it has format ${kind}, which needs a newer version of the lab` };
-  if (Number(kind) === 0) return { error: 'it is not a saved run' };
+  if (Number(kind) > FORMAT) return { error: `it has format ${kind}, which needs a newer version of the lab` };
+  if ([0, COMPARISON_FORMAT].includes(Number(kind))) return { error: 'it is not a saved run' };
   // An editor may have added a line ending to a downloaded file.
   const body = stored.slice(line.length).trimEnd();
   if (Math.max(body.length, Number(length)) > CHARS_MAX)
@@ -86,7 +87,8 @@ export function readRecord(stored) {
 function unpack(body, format) {
   try {
     const record = /** @type {Record} */ (format === 1 ? fromFormat1(JSON.parse(body)) : JSON.parse(body));
-    if (!isRecord(record) || !hasValidPlugin(record.plugin, format)) return { error: 'its content is not a valid run' };
+    if (!isRecord(record) || !hasValidPlugin(record.plugin, format) || !hasValidCards(record.cards, format))
+      return { error: 'its content is not a valid run' };
     return { record };
   } catch {
     return { error: 'its content is not a valid run' };

@@ -80,7 +80,7 @@ function build(host, send) {
       {},
       h('legend', { class: 'label', text: 'Pause on' }),
       ...PAUSES.map(([pause, words]) =>
-        checkbox(send, (isOn) => ({ do: 'pause-on', pause, isOn }), { name: pause }, words),
+        checkbox(send, (isOn) => /** @type {const} */ ({ do: 'pause-on', pause, isOn }), { name: pause }, words),
       ),
     ),
     finish: offer({ do: 'finish' }, 'finish', 'Skip to the end'),

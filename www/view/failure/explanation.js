@@ -77,17 +77,6 @@ export function renderExplanation(host, data, send) {
   }
 }
 
-/**
- * Completes the caption of the mistake's table: first what the rule would do, and last the step's messages.
- * @param {HTMLElement} caption
- * @param {{instead?: string, messages?: string[]}} table
- * @param {readonly string[]} names
- */
-export function addMistake(caption, { instead = '', messages = [] }, names) {
-  caption.querySelector('p')?.before(h('div', { class: 'instead' }, ...prose(instead, names)));
-  caption.append(...messages.map((text) => h('div', { class: 'step-message', text })));
-}
-
 /** @param {ExplanationData} data @param {Send} send */
 function whatOf({ violation, explanation, names, hasTabs }, send) {
   const { kind, title, help, words, frame, when, summary } = violation;

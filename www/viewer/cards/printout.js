@@ -3,7 +3,7 @@
  * the cards have a fixed width, and are measured out of sight.
  */
 
-import { fillCard } from './strip.js';
+import { paintCard } from './card.js';
 import { h, setText, show } from '../dom.js';
 import { chooseRows } from '../parts/relevance.js';
 import { fitPictures } from '../picture/cluster.js';
@@ -17,11 +17,12 @@ const ROWS_MAX = 20;
  */
 export function renderPrintout(list, data) {
   for (const index of data.indices) {
-    const element = list.appendChild(h('li'));
-    const card = fillCard(element, index, data, () => {});
+    const card = data.cardAt(index);
     if (!card) continue;
+    const element = list.appendChild(h('li'));
+    const drawTable = paintCard(element, card, data, () => {});
     const rows = chooseRows([card.frame], ROWS_MAX, {});
-    card.drawTable(rows);
+    drawTable(rows);
     const more = /** @type {HTMLElement} */ (element.querySelector('.more-rows'));
     setText(more, `${rows.length} of ${card.frame.rows.length} nodes`);
     show(more, rows.length < card.frame.rows.length);

@@ -1,32 +1,30 @@
 /**
  * Over time: a strip of cards, one for each table.
  *
- * Only the cards in view exist, so the number of tables does not matter. This view builds their frames; `fill` draws
- * the picture, the table and the caption into them. All cards have the same rows, at the same heights. No caption is
+ * Only the cards in view exist, so the number of tables does not matter. `cardAt` gives the data of
+ * one, and card.js paints it. All cards have the same rows, at the same heights. No caption is
  * cut: the lab grows, or in an embed `saveHeight` says what gives way. Beside an explanation, rows give way first.
  *
  * The strip of a running cluster ends in a live card. It is pinned beside the tables if one of them fits there too.
  */
 
+import { paintCard } from './card.js';
 import { revealKeyColumn } from './key-column.js';
 import { setTabStops } from './tab-stops.js';
-import { button, h, icon, keep, setAttribute, setText, show } from '../dom.js';
+import { h, keep, setAttribute, setText, show } from '../dom.js';
 import { chooseRows, neededNodes } from '../parts/relevance.js';
 import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
 
 /** @typedef {import('../dom.js').Send} Send */
-/** @typedef {{picture: HTMLElement | null, table: HTMLElement, requests: HTMLElement, caption: HTMLElement}} CardHosts */
-/**
- * `drawTable` draws the rows of the given nodes.
- * @typedef {{when: string, badge: import('../shapes.js').Badge | null, hasTree: boolean,
- *   frame: import('../shapes.js').Frame, drawTable: (nodes: readonly string[]) => void}} Card
- */
-/** What any card is built from. @typedef {Pick<OverTimeData, 'tables' | 'hasPictures' | 'hasWhy' | 'fill'>} CardsData */
+/** @typedef {import('./card.js').CardLook} CardLook */
+/** A card that has been painted. @typedef {{index: number, frame: import('../shapes.js').Frame, hasTree: boolean, drawTable: ReturnType<typeof paintCard>}} Painted */
+/** What any card is built from. @typedef {CardLook & Pick<OverTimeData, 'tables' | 'cardAt'>} CardsData */
 
 /** `first` and `last` are indices of tables. @typedef {{first: number, last: number, isAtStart: boolean, isAtEnd: boolean}} InView */
 
 /**
- * @typedef {object} OverTimeData
+ * @typedef {CardLook & StripData} OverTimeData
+ * @typedef {object} StripData
  * @property {readonly {frame: number, key: string}[]} tables - a card is built once for each key
  * @property {number} mainCount - the number of first tables that explain a failure, which are kept in view together
  * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
@@ -35,17 +33,16 @@ import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
  * @property {boolean} isLive - a real-time cluster is being followed, so cards are built in several short tasks
  * @property {boolean} isAtLiveCard - the strip follows new tables for as long as it is scrolled to its end
  * @property {string} edition - changes whenever a table of the same frame would look different
- * @property {boolean} hasPictures
  * @property {boolean} hasOwnColumns - the reader or the author has chosen columns, and the cards widen for them
  * @property {boolean} isWritten - an author has written the tables, whose texts rely on their pictures
- * @property {boolean} hasWhy - the card of a violation has a button for its explanation
  * @property {((host: HTMLElement) => void) | null} drawLiveCard
  * @property {{card: number, live: number} | null} leastEm - replaces the usual least widths of the cards
- * @property {number | undefined} lastAction - its frame; a strip that is at its live card returns to its end for a new one
+ * @property {number | undefined} [opensAt] - the index of the first card in view, if the strip does not open at the selected one
+ * @property {number | undefined} [lastAction] - its frame; a strip that is at its live card returns to its end for a new one
  * @property {number} nodes - how many the run has
  * @property {readonly string[] | undefined} [named] - the nodes whose rows are shown in preference to others
  * @property {(inView: InView) => void} onView - other cards have come into view
- * @property {(index: number, hosts: CardHosts) => Card | null} fill - null once the run is closed
+ * @property {(index: number) => import('./card.js').Card | null} cardAt - null once the run is closed
  */
 
 /**
@@ -53,7 +50,7 @@ import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
  * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
  *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, drawn: string,
  *   lent: number, redraws: number, labWidth: number, windowHeight: number, nextPart?: number, beside: number, isAtEnd: boolean,
- *   reported: string, clientWidth?: number}} Strip
+ *   reported: string, clientWidth?: number, opensAt?: number | undefined}} Strip
  */
 
 /** How many rows a table has at most where there is room, and where there is none. */
@@ -79,19 +76,7 @@ const WHOLE_STORY_MAX = 100;
 /** On a wide screen, the cards grow rather than have more tables than this beside the live one. */
 const BESIDE_MAX = 4;
 
-/** The classes of a card and of its label, and the label's icon. */
-const HEADINGS = /** @type {const} */ ({
-  fault: { card: 'is-fault', label: 'fault', sign: null },
-  recovery: { card: 'is-recovery', label: 'recovery', sign: 'tick' },
-  loss: { card: 'is-recovery', label: 'recovery', sign: 'alert' },
-  outage: { card: 'is-outage', label: 'outage', sign: 'alert' },
-  progress: { card: 'is-progress', label: 'progress', sign: null },
-  turn: { card: 'is-mistake', label: 'turn', sign: 'branch' },
-  violation: { card: 'is-failing', label: 'bad', sign: 'alert' },
-  violated: { card: 'is-violated', label: 'bad', sign: 'alert' },
-});
-
-/** @type {WeakMap<Element, Card & {index: number}>} */
+/** @type {WeakMap<Element, Painted>} */
 const cards = new WeakMap();
 
 /** The heights that the rows of a card have by themselves. @type {WeakMap<Element, number[]>} */
@@ -121,7 +106,17 @@ export function renderOverTime(host, data, send) {
   if (!strip) {
     const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, drawn: '', lent: 0, redraws: 0 };
     const geometry = { pitch: 0, inset: 0, width: 0, labWidth: 0, windowHeight: 0, beside: 0, isAtEnd: true };
-    const made = { ...build(host), ...fitting, ...geometry, data, send, revealed: '', reported: '' };
+    const made = {
+      ...build(host),
+      ...fitting,
+      ...geometry,
+      data,
+      send,
+      revealed: '',
+      reported: '',
+      opensAt: data.opensAt,
+    };
+    made.isAtEnd = data.opensAt === undefined;
     made.scroller.addEventListener('scroll', () => onScroll(made), { passive: true });
     const sizes = new ResizeObserver(() =>
       requestAnimationFrame(() => {
@@ -139,10 +134,12 @@ export function renderOverTime(host, data, send) {
     strips.set(host, made);
     strip = made;
   }
-  if (data.lastAction !== strip.data.lastAction) Object.assign(strip, { isAtEnd: true, revealed: '' });
+  if (data.lastAction !== strip.data.lastAction)
+    Object.assign(strip, { isAtEnd: true, revealed: '', opensAt: undefined });
+  if (data.current !== strip.data.current && !data.isAtLiveCard) strip.opensAt = undefined;
   Object.assign(strip, { data, send });
   // Most steps of a running cluster change no table, and then nothing is measured or drawn.
-  const drawn = JSON.stringify(data);
+  const drawn = JSON.stringify({ ...data, setup: null });
   if (drawn !== strip.drawn || strip.width === 0) {
     strip.drawn = drawn;
     draw(strip);
@@ -198,7 +195,10 @@ function inViewOf(strip) {
 function onScroll(strip) {
   const { scrollWidth, clientWidth, scrollLeft } = strip.scroller;
   // A new width scrolls too, and the reader has not asked for that.
-  if (clientWidth === strip.clientWidth) strip.isAtEnd = scrollWidth - clientWidth - scrollLeft < strip.pitch / 2;
+  if (clientWidth === strip.clientWidth) {
+    strip.isAtEnd = scrollWidth - clientWidth - scrollLeft < strip.pitch / 2;
+    if (strip.isAtEnd || Math.round(scrollLeft / strip.pitch) !== strip.opensAt) strip.opensAt = undefined;
+  }
   drawCards(strip);
 }
 
@@ -313,6 +313,10 @@ function capacityOf({ width, inset, pitch }) {
 /** Scrolls until the current table is in view, with its neighbours where there is room. @param {Strip} strip */
 function reveal(strip) {
   const { scroller, pitch, data } = strip;
+  if (strip.opensAt !== undefined) {
+    scroller.scrollLeft = strip.opensAt * pitch;
+    return;
+  }
   if (data.isAtLiveCard) {
     if (strip.isAtEnd) scroller.scrollLeft = scroller.scrollWidth;
     return;
@@ -564,42 +568,12 @@ function setTall(strip, isTall) {
   element?.toggleAttribute('data-tall', mayGrow);
 }
 
-/** @param {HTMLElement} card @param {number} index @param {Strip} strip */
-function addCard(card, index, strip) {
-  const filled = fillCard(card, index, strip.data, strip.send);
-  if (filled) cards.set(card, { ...filled, index });
+/** @param {HTMLElement} element @param {number} index @param {Strip} strip */
+function addCard(element, index, strip) {
+  const card = strip.data.cardAt(index);
+  if (!card) return;
+  const drawTable = paintCard(element, card, strip.data, strip.send);
+  cards.set(element, { index, frame: card.frame, hasTree: element.classList.contains('has-tree'), drawTable });
   const toggleRows = () => drawCards(Object.assign(strip, { hasAllRows: !strip.hasAllRows }));
-  card.querySelector('.more-rows')?.addEventListener('click', toggleRows);
-}
-
-/**
- * Builds a card, except for the rows of its table.
- * @param {HTMLElement} card @param {number} index @param {CardsData} data @param {Send} send
- */
-export function fillCard(card, index, data, send) {
-  const hosts = {
-    picture: data.hasPictures ? h('div', { class: 'moment-picture' }) : null,
-    table: h('div', { class: 'moment-table', role: 'group', 'aria-label': `Table ${index + 1}`, tabindex: 0 }),
-    requests: h('div'),
-    caption: h('div'),
-  };
-  const frame = data.tables[index]?.frame ?? 0;
-  const head = button(send, { do: 'seek', frame }, { class: 'moment-head' });
-  card.className = 'card moment';
-  card.dataset['table'] = String(frame);
-  const more = h('button', { type: 'button', class: 'more-rows' });
-  const rows = h('div', {}, cueScrolling(hosts.table), more, hosts.requests);
-  card.append(head, hosts.picture ?? '', rows, hosts.caption);
-  const filled = data.fill(index, hosts);
-  if (!filled) return null;
-  const { when, badge, hasTree } = filled;
-  card.classList.toggle('has-tree', hasTree);
-  head.append(h('span', { class: 'moment-number', text: index + 1 }), h('b', { text: when }));
-  if (!badge) return filled;
-  if (badge.kind === 'violation' && data.hasWhy)
-    hosts.caption.append(button(send, { do: 'explain', isOpen: true, frame }, { class: 'link to-why', text: 'Why?' }));
-  const { card: cardClass, label, sign } = HEADINGS[badge.kind];
-  card.classList.add(cardClass);
-  head.append(h('span', { class: `status ${label}` }, sign && icon(sign), badge.text));
-  return filled;
+  element.querySelector('.more-rows')?.addEventListener('click', toggleRows);
 }

@@ -1,0 +1,114 @@
+// A link, a reload and a saved run have the cards that their author saw.
+//
+// Needs: page, element, editor, checker, watercraft, raft, itchain, pocket, step-watercraft, step-raft, step-itchain, step-pocket
+
+import assert from 'node:assert/strict';
+import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
+import { action, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
+import { ask, drawn, drop, reload, textsOf, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
+
+const LAPTOP = { width: 1366, height: 768 };
+const CLICKS = 5;
+/** The time that a cluster gets after each click, at least. */
+const PAUSES_MS = [0, 300, 1500];
+
+/** A generator of whole numbers below a bound. */
+function seeded(seed) {
+  let state = seed;
+  return (bound) => {
+    state = (state * 48_271) % 2_147_483_647;
+    return state % bound;
+  };
+}
+
+/** What a reader can tell cards apart by. */
+async function cardsOf(page) {
+  const { cards, setup } = JSON.parse(await ask(page, (element) => element.cards().then(JSON.stringify)));
+  const arrow = ({ from, to, label, fate }) => `${from} ${to} ${label} ${fate}`;
+  return cards.map(({ number, when, badge, caption, columns, frame, sides, picture, requests }) => ({
+    head: `${number} ${when} ${badge?.text}`,
+    words: `${caption.headline}. ${caption.text}`,
+    columns: columns.ranks.map(([index]) => setup.columns[index].title).join(),
+    rows: frame.rows.map(({ name, status, cells }) => [name, status, ...cells.map(({ text }) => text)].join('|')),
+    sides: sides.join('|'),
+    arrows: (picture.named.length > 0 ? picture.named : picture.messages).map(arrow),
+    requests: requests?.listed.map(({ text }) => text),
+  }));
+}
+
+/** Waits until a reader's run has opened, and compares as many of its cards as the author has: a cluster may run on. */
+async function assertSame(page, authors, way) {
+  await until(page, ({ lab, shadowRoot }) => lab && shadowRoot.querySelector('.strip-track table'));
+  const readers = await cardsOf(page);
+  assert.deepEqual(readers.slice(0, authors.length), authors, way);
+}
+
+async function clickAround(page, random) {
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.strip-track table'));
+  const enabled = ({ shadowRoot }) =>
+    [...shadowRoot.querySelector('.head-offers').children].flatMap((one, index) =>
+      one.getAttribute('aria-disabled') === 'false' && !one.hasAttribute('aria-haspopup') ? index : [],
+    );
+  for (let click = 0; click < CLICKS; click += 1) {
+    const offers = await poll(() => ask(page, enabled).then((all) => all.length > 0 && all)).ok();
+    await page.click(action(offers[random(offers.length)]));
+    await page.keyboard.press('Escape');
+    await new Promise((resolve) => setTimeout(resolve, PAUSES_MS[random(PAUSES_MS.length)]));
+  }
+}
+
+const savedRun = (page) =>
+  ask(page, async (element) => {
+    const { captureRun } = await import('/www/run/saved/capture.js');
+    return captureRun(element.lab, { isFree: true, address: '', ...element.shownView, cards: element.keptCards }).text;
+  });
+
+for (const [index, key] of ['watercraft', 'raft', 'itchain', 'pocket'].entries())
+  eachBrowser(`a link, a saved run and a reload have the cards of clicks in ${key}`, async ({ open }) => {
+    const page = await open(`${PAGE}#home/${key}`, LAPTOP);
+    await clickAround(page, seeded(1_234_567 + index));
+    await ask(page, (element) => element.pause());
+    await drawn(page);
+    const authors = await cardsOf(page);
+    assert.ok(authors.length > 2, 'the clicks have made cards');
+    const { hash } = new URL(await ask(page, (element) => element.toURL()));
+    const text = await savedRun(page);
+    await reload(page);
+    await assertSame(page, authors, 'after a reload');
+    await drop(page, text);
+    await until(page, ({ lab, paused }) => lab && paused);
+    await assertSame(page, authors, 'in a saved run');
+    await page.close();
+    await assertSame(await open(PAGE + hash, LAPTOP), authors, 'in a link');
+  });
+
+eachBrowser('a link has its author’s columns, and opens at the cards that were in view', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  for (const offer of [3, 0, 3]) await page.click(await offered(page, offer));
+  await untilTable(page, 'Recovered in');
+  await ask(page, async (element) => {
+    await element.pause();
+    const column = element.lab.setup.columns.findIndex(({ title }) => title === 'Voted for');
+    for (const command of [
+      { do: 'column', column, isOn: true },
+      { do: 'add-column', condition: 'role is leader' },
+    ])
+      element.dispatchEvent(new CustomEvent('lab-command', { detail: { command } }));
+  });
+  await poll(() => textsOf(page, '.strip-track thead')).satisfies(([head]) => assert.match(head, /Voted for/));
+  await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.strip-view').scrollTo(0, 0));
+  const inView = (one) => textsOf(one, '.timeline-pin.in-view').then((pins) => pins.join());
+  const isAtStart = (one) => ask(one, ({ shadowRoot }) => shadowRoot.querySelector('.back').ariaDisabled);
+  await poll(() => isAtStart(page)).equal('true');
+  const [authors, pins] = [await cardsOf(page), await inView(page)];
+  assert.match(authors[0].columns, /role is leader/);
+  const { hash } = new URL(await ask(page, (element) => element.toURL()));
+  await page.close();
+
+  const reader = await open(PAGE + hash, LAPTOP);
+  await assertSame(reader, authors, 'in a link');
+  await poll(() => inView(reader)).equal(pins);
+  await poll(() => isAtStart(reader)).equal('true');
+});

@@ -1,0 +1,87 @@
+/**
+ * The cards of the shown branch as one whole, for the viewer and the exports. They are those that Over time shows, also
+ * while another view is open.
+ */
+
+import { cardOf } from './card-plan.js';
+import { stripOf } from './over-time.js';
+import { cardsTimeline } from '../playback/timeline.js';
+import { nameOf } from '../scene.js';
+import { recordStops } from '../../run/play/stops.js';
+import { appended, tablesToEnd } from '../../run/time/tables.js';
+
+/** @typedef {import('../scene.js').Scene} Scene */
+/** @typedef {import('./card-plan.js').Tables} Tables */
+
+/** As many as an author can write. Of more, a deck has those up to the shown one. */
+const CARDS_MAX = 100;
+/** The page gets its turn after this long. */
+const SLICE_MS = 30;
+
+/**
+ * @param {Scene} scene
+ * @returns {Promise<import('../../viewer/index.js').Deck>}
+ * @throws {Error} before the first step
+ */
+export async function deckOf(scene) {
+  const series = await tablesOf(scene);
+  const indices = upToShown(scene, series, CARDS_MAX);
+  const strip = stripOf(scene, series);
+  const cards = [];
+  let sliceEndMs = performance.now() + SLICE_MS;
+  for (const index of indices) {
+    cards.push(cardOf(scene, series, index, strip.hasPictures));
+    if (performance.now() < sliceEndMs) continue;
+    await new Promise((resolve) => setTimeout(resolve));
+    sliceEndMs = performance.now() + SLICE_MS;
+  }
+  const [first = 0] = indices;
+  const { version, columns, appearance, cast, parts, endMs, core } = scene.lab.setup;
+  return {
+    version,
+    title: titleOf(scene),
+    total: series.tables.length,
+    cards,
+    // Neither the script nor a plug-in's code belongs to the cards.
+    setup: { columns, appearance, cast, ...(parts && { parts }), endMs, core: Boolean(core), parsed: { lines: [] } },
+    strip: { ...strip, mainCount: Math.max(0, Math.min(cards.length, strip.mainCount - first)) },
+    timeline: cardsTimeline(scene, series.tables, first, cards.length),
+  };
+}
+
+/** @param {Scene} scene @returns {Promise<Tables>} @throws {Error} if there is no table yet */
+export async function tablesOf(scene) {
+  const { series } = scene.shown;
+  const found = series && !series.steps && !series.isPending ? series : await unseenTables(scene);
+  if (found.tables.length === 0) throw new Error('Nothing has happened yet. Go to a later step.');
+  // The home screen's list grows in place.
+  return { ...found, tables: [...found.tables] };
+}
+
+/** The tables of a run whose cards are not in view. @param {Scene} scene @returns {Promise<Tables>} */
+async function unseenTables({ lab, shown: { written, hasActions }, model: { status } }) {
+  if (written.length === 0 || status.branch !== 0 || hasActions)
+    return { tables: appended([], tablesToEnd(lab, status)), mainCount: 0 };
+  const frames = written.map(({ frame }) => frame);
+  const { length } = await recordStops(lab, frames, new AbortController().signal);
+  const tables = written
+    .slice(0, length)
+    .map((table) => ({ frame: table.frame, since: table.since, timeMs: table.timeMs ?? undefined, written: table }));
+  return { tables, mainCount: 0 };
+}
+
+/**
+ * The indices of at most `most` tables: the first ones, or those up to the shown one.
+ * @param {Scene} scene @param {Tables} series @param {number} most
+ */
+export function upToShown({ model }, { tables }, most) {
+  const count = Math.min(most, tables.length);
+  const current = tables.findLastIndex(({ frame }) => frame <= model.status.frame);
+  const first = Math.max(0, current + 1 - count);
+  return Array.from({ length: count }, (_, offset) => first + offset);
+}
+
+/** @param {Scene} scene */
+export function titleOf({ lab: { setup }, model: { status } }) {
+  return status.branch === 0 ? setup.title : `${setup.title} (branch “${nameOf(status, status.branch)}”)`;
+}

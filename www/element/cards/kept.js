@@ -1,0 +1,60 @@
+/**
+ * Takes what a link or a saved run keeps of the cards from the view state, and puts it back.
+ */
+
+/** @typedef {import('../scene.js').Shown} Shown */
+/** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** @typedef {import('../../run/saved/kept-cards.js').KeptCards} KeptCards */
+
+/** @param {Lab} lab @param {Shown} shown @returns {KeptCards | undefined} undefined if there is nothing to keep */
+export function keptCardsOf(lab, shown) {
+  const { seenTables, columnChoice, computed, preferred = [] } = shown;
+  const tables = lab.status().branches.map(({ id }) => {
+    const seen = seenTables.get(id);
+    // The steps of a failure that edited code no longer has are no part of the run.
+    if (!seen || seen.rows) return null;
+    const { usual, covered = 0, added, showsMain, hasTimes, failure } = seen;
+    const spans = added.map(({ frame, since }) => ({ frame, since }));
+    return { frames: usual.map(({ frame }) => frame), covered, added: spans, showsMain, hasTimes, failure };
+  });
+  /** @type {KeptCards['columns']} */
+  const columns = [...columnChoice].map(([index, isOn]) => [lab.setup.columns[index]?.id ?? '', isOn]);
+  if (!tables.some(Boolean) && columns.length + computed.length === 0) return undefined;
+  return { tables, columns, computed, preferred, first: scrolledTo(shown, lab.status().frame) };
+}
+
+/** The first card in view, if the selected one is not in view. @param {Shown} shown @param {number} frame */
+function scrolledTo({ series, strip }, frame) {
+  if (!series || series.steps || strip.last < strip.first) return undefined;
+  const current = series.tables.findLastIndex((table) => table.frame <= frame);
+  const isInView = series.isAtLiveCard
+    ? strip.isAtEnd
+    : current < 0 || (current >= strip.first && current <= strip.last);
+  return isInView ? undefined : strip.first;
+}
+
+/**
+ * The part of a new view state that follows from stored cards. Computed columns need the lab: see `restoreComputed`.
+ * @param {Lab} lab
+ * @param {KeptCards} cards
+ * @returns {Pick<Shown, 'seenTables' | 'columnChoice' | 'preferred' | 'opensAt'>}
+ */
+export function restoredCards(lab, { tables, columns, preferred, first }) {
+  /** @type {Shown['seenTables']} */
+  const seenTables = new Map();
+  for (const { id, frames: last } of lab.status().branches) {
+    const kept = tables[id];
+    if (!kept) continue;
+    const { frames, covered, added, showsMain, hasTimes, failure } = kept;
+    const usual = frames.filter((frame) => frame <= last).map((frame, at) => ({ frame, since: frames[at - 1] ?? 0 }));
+    const judged = Math.min(covered, last);
+    seenTables.set(id, { usual, extent: '', judged, covered: judged, added, showsMain, hasTimes, failure });
+  }
+  /** @type {Shown['columnChoice']} */
+  const columnChoice = new Map();
+  for (const [id, isOn] of columns) {
+    const index = lab.setup.columns.findIndex((column) => column.id === id);
+    if (index >= 0) columnChoice.set(index, isOn);
+  }
+  return { seenTables, columnChoice, preferred, opensAt: first };
+}
