@@ -36,68 +36,47 @@ macro_rules! export_figures {
             Ok(figure::table(cells)?.html(""))
         }
 
-        /// Renders `{heads, rows}` as a Markdown table.
-        #[wasm_bindgen(js_name = tableMarkdown, wasm_bindgen = $crate::support::wasm_bindgen)]
-        pub fn table_markdown(cells: JsValue) -> Result<String, JsValue> {
-            Ok(figure::table(cells)?.markdown())
-        }
-
-        /// Escapes text for Markdown, and puts it on one line.
-        #[wasm_bindgen(js_name = escapeMarkdown, wasm_bindgen = $crate::support::wasm_bindgen)]
-        pub fn escape_markdown(text: &str) -> String {
-            lab::figure::escape_markdown(text)
-        }
-
-        /// Draws `{heads, rows}`. `sheet` is `{title, caption, url}` for a file, or `null` for a bare element.
-        #[wasm_bindgen(js_name = tableSvg, wasm_bindgen = $crate::support::wasm_bindgen)]
-        pub fn table_svg(cells: JsValue, sheet: JsValue) -> Result<String, JsValue> {
-            let drawing = figure::table(cells)?.draw(lab::figure::Style::Standalone);
-            figure::svg(&drawing, sheet, "The state of the nodes")
-        }
-
-        /// Draws the cluster from a frame to which `messages` and `story` were added. `sheet` is as in `tableSvg`.
+        /// Draws the cluster from a frame to which `messages` and `story` were added. `sheet` is `{title, caption, url}`.
         #[wasm_bindgen(js_name = pictureSvg, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn picture_svg(snapshot: JsValue, sheet: JsValue) -> Result<String, JsValue> {
             let drawing = figure::snapshot(snapshot)?.picture(lab::figure::Style::Standalone);
-            figure::svg(&drawing, sheet, "The nodes and their messages")
+            figure::svg(&drawing, sheet)
         }
 
         /// Draws the space-time diagram. The arguments are as in `pictureSvg`.
         #[wasm_bindgen(js_name = spaceTimeSvg, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn space_time_svg(snapshot: JsValue, sheet: JsValue) -> Result<String, JsValue> {
             let drawing = figure::snapshot(snapshot)?.space_time(lab::figure::Style::Standalone);
-            figure::svg(&drawing, sheet, "The messages over time")
+            figure::svg(&drawing, sheet)
         }
     };
 }
 
-/// Reads `{title, cards, notes}`, and writes it in one format.
+/// Reads `{title, cards, notes}` with an optional `firstNumber`, and writes it in one format.
 pub fn cards(given: JsValue, write: fn(&Cards<'_>) -> String) -> Result<String, JsValue> {
     #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
     struct Figure {
         title: String,
+        first_number: Option<usize>,
         cards: Vec<TableCard>,
         notes: Vec<String>,
     }
-    let Figure { title, cards, notes } = from_value(given)?;
+    let Figure { title, first_number, cards, notes } = from_value(given)?;
     let items: Vec<_> = notes.into_iter().map(|note| (note, false)).collect();
     let sections = Vec::from_iter((!items.is_empty()).then_some(Section { heading: None, items }));
-    Ok(write(&Cards { sections: &sections, ..Cards::new(&title, &cards) }))
+    Ok(write(&Cards { first_number: first_number.unwrap_or(1), sections: &sections, ..Cards::new(&title, &cards) }))
 }
 
-/// Reads `{heads, rows}`. With `snapshot` and `shown` too, it is the table of those columns with typed cells.
+/// Reads `{heads, rows}`.
 pub fn table(cells: JsValue) -> Result<Table, JsValue> {
     #[derive(Deserialize)]
     struct Cells {
         heads: Vec<String>,
         rows: Vec<Vec<String>>,
-        snapshot: Option<Snapshot>,
-        shown: Option<Vec<usize>>,
     }
-    Ok(match from_value(cells)? {
-        Cells { snapshot: Some(snapshot), shown: Some(shown), .. } => Table::of_snapshot(&snapshot, &shown),
-        Cells { heads, rows, .. } => Table::plain(heads, rows),
-    })
+    let Cells { heads, rows } = from_value(cells)?;
+    Ok(Table::plain(heads, rows))
 }
 
 /// Reads a frame to which `messages` and `story` were added.
@@ -105,16 +84,14 @@ pub fn snapshot(frame: JsValue) -> Result<Snapshot, JsValue> {
     Ok(from_value(frame)?)
 }
 
-/// Writes a file if there is a `sheet`, and otherwise a bare element with this label.
-pub fn svg(drawing: &Drawing, sheet: JsValue, label: &str) -> Result<String, JsValue> {
+/// Writes a drawing as a file.
+pub fn svg(drawing: &Drawing, sheet: JsValue) -> Result<String, JsValue> {
     #[derive(Deserialize)]
     struct Sheet {
         title: String,
         caption: String,
         url: String,
     }
-    Ok(match from_value(sheet)? {
-        Some(Sheet { title, caption, url }) => drawing.sheet(&title, &caption, &url),
-        None => drawing.svg(label),
-    })
+    let Sheet { title, caption, url } = from_value(sheet)?;
+    Ok(drawing.sheet(&title, &caption, &url))
 }

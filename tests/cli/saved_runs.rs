@@ -134,6 +134,14 @@ fn a_file_opens_as_an_editor_saves_it_and_whatever_its_text() {
 }
 
 #[test]
+fn a_run_with_its_authors_cards_plays() {
+    let cards = json!({"tables": [null], "columns": [["term", true]], "computed": [], "preferred": []});
+    let text = changed("raft-branches", |run| run["cards"] = cards).replacen("run 2", "run 5", 1);
+    let (status, report) = report(&text);
+    assert_eq!((status, &report["saved"]["differs"]), (Some(0), &json!(false)));
+}
+
+#[test]
 fn a_damaged_file_is_refused_with_the_cause() {
     let text = read("0.2.0/records/raft-fig-8.txt");
     for (damaged, cause) in [

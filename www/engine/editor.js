@@ -77,7 +77,7 @@ export async function complete(script, line, column, url = '') {
 }
 
 /**
- * @typedef {Pick<typeof core, 'tableHtml' | 'tableMarkdown' | 'escapeMarkdown' | 'tableSvg' | 'pictureSvg' |
+ * @typedef {Pick<typeof core, 'tableHtml' | 'pictureSvg' |
  *   'spaceTimeSvg' | 'cardsSvg' | 'cardsHtml' | 'cardsMarkdown'>} Renderer
  */
 

@@ -3,7 +3,7 @@
  */
 
 import MiniSearch from 'minisearch';
-import { INDEX_FILE, INDEX_OPTIONS } from './index-format.js';
+import { INDEX_FILE, INDEX_OPTIONS, unpackIndex } from './index-format.js';
 import { keywordsOf, stemOf } from './terms.js';
 
 const RESULTS_MAX = 12;
@@ -31,7 +31,7 @@ export async function loadSearch() {
  * @returns {(query: string) => Result[]} a search that returns the best sections first
  */
 export function searchIn(serialized) {
-  const index = MiniSearch.loadJSON(serialized, INDEX_OPTIONS);
+  const index = MiniSearch.loadJS(unpackIndex(serialized), INDEX_OPTIONS);
   // A word that the handbook has is taken as it is. Any other may be half typed or misspelled.
   const isUnknown = (/** @type {string} */ stem) => index.search(stem, { processTerm: (term) => term }).length === 0;
   /** @type {import('minisearch').SearchOptions} */

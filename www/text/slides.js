@@ -11,10 +11,9 @@ import { escaped } from './tables.js';
 /**
  * @typedef {object} Slide
  * @property {string} time
- * @property {string} sentence
- * @property {string} table - as HTML
- * @property {number} columns - the table's column count
- * @property {string} picture - as SVG
+ * @property {string} headline
+ * @property {string} text
+ * @property {string} card - as HTML, without those words
  * @property {string[]} notes - why it happened
  * @property {import('../engine/shapes.js').Explanation | null} [explanation] - of a failure; it gets the next slides
  */
@@ -78,12 +77,11 @@ show();
  * @param {string} css - inlined as it is
  */
 export function toSlides({ title, link, slides, start = 0 }, css) {
-  const bodies = slides.flatMap(({ time, sentence, table, columns, picture, notes, explanation }) => {
+  const bodies = slides.flatMap(({ time, headline, text, card, notes, explanation }) => {
     const moment = [
-      `<h1>${escaped(explanation ? `${explanation.headline}.` : sentence)}</h1>`,
-      `<div class="moment" style="--columns: ${columns}">`,
-      table,
-      picture,
+      '<div class="moment">',
+      `<div><h1>${escaped(explanation?.headline ?? headline)}</h1><p>${escaped(text)}</p></div>`,
+      card,
       '</div>',
       `<aside>${notes.map((note) => `<p>${escaped(note)}</p>`).join('')}</aside>`,
     ];

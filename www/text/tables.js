@@ -1,6 +1,6 @@
 /**
  * The table of a frame as plain text cells, as CSV, and in the snippet that embeds a run. The core renders the cells
- * as HTML, Markdown and SVG.
+ * as HTML.
  */
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */

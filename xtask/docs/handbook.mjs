@@ -8,7 +8,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { INDEX_FILE, INDEX_OPTIONS } from '../../www/handbook/index-format.js';
+import { INDEX_FILE, INDEX_OPTIONS, packIndex } from '../../www/handbook/index-format.js';
 import { TO_PKG, bundle, bundleInputs } from '../build/bundler.mjs';
 import { commandLine } from '../build/cargo.mjs';
 import { PKG, filesUnder, fingerprintOf, readText } from '../build/files.mjs';
@@ -151,7 +151,7 @@ export async function searchIndex(pages) {
       index.add({ id: `${addressOf(file)}#${id}`, chapter: sections[0]?.heading, heading, text, excerpt });
     }
   }
-  return JSON.stringify(index);
+  return packIndex(index.toJSON());
 }
 
 /** Bundles the style sheet and the script. The search and its library become a chunk that is loaded on demand. */

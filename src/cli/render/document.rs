@@ -75,7 +75,7 @@ fn with_cards(figure: &Figure, options: &FigureOptions, write: fn(&Cards<'_>) ->
             CardBody::Diagrams(&diagrams)
         }
     };
-    write(&Cards { title: &figure.setup.title, cards: &cards, body, places: &places, sections: &sections(figure) })
+    write(&Cards { body, places: &places, sections: &sections(figure), ..Cards::new(&figure.setup.title, &cards) })
 }
 
 /// The violated properties, and then the chain of each failure.

@@ -34,6 +34,8 @@ pub struct Cards<'c> {
     pub title: &'c str,
     /// In the order of the run.
     pub cards: &'c [TableCard],
+    /// The number of the first card in its run.
+    pub first_number: usize,
     /// What each card has between its head and its caption. Markdown always has the table.
     pub body: CardBody<'c>,
     /// For each card, its place in the run. In text, that replaces its time.
@@ -67,7 +69,7 @@ pub struct Section {
 impl<'c> Cards<'c> {
     /// Whole cards below a title.
     pub fn new(title: &'c str, cards: &'c [TableCard]) -> Self {
-        Self { title, cards, body: CardBody::Whole, places: &[], sections: &[] }
+        Self { title, cards, first_number: 1, body: CardBody::Whole, places: &[], sections: &[] }
     }
 
     /// An SVG file on one line. It has its own background, and a description for those who cannot see it.
@@ -252,7 +254,7 @@ impl<'c> Cards<'c> {
     }
 
     fn number(&self, index: usize) -> Option<usize> {
-        (self.cards.len() > 1).then_some(index + 1)
+        (self.cards.len() > 1).then_some(self.first_number.saturating_add(index))
     }
 
     /// A card's place or time, and its badge.

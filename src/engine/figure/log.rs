@@ -7,8 +7,7 @@ use std::collections::BTreeMap;
 use super::canvas::{Area, Canvas, MIDDLE, MUTED, Point, WHITE, area, at};
 use super::svg::hue;
 use super::text::Font;
-use super::tokens::change_at;
-use crate::lab::card::{CardCell, CardEntry};
+use crate::lab::card::{CardCell, CardDrawing, CardEntry};
 
 const LABEL: Font = Font::bold(10.5);
 const BOX_HEIGHT: f64 = 19.0;
@@ -232,5 +231,24 @@ fn draw_entry(canvas: &mut Canvas, entry: &CardEntry, frame: Area, is_removed: b
         let tag = Area::around(at(corner.x + 2.0 - width / 2.0, corner.y - 2.5), width, 10.0);
         canvas.rect(tag, 5.0, &format!("{WHITE} stroke=\"{colour}\""));
         canvas.text(tag.centre(), font, &format!("{MIDDLE} fill=\"{colour}\""), &term);
+    }
+}
+
+fn entry_at(sequence: Option<&CardDrawing>, index: u64) -> Option<&CardEntry> {
+    let sequence = sequence?;
+    sequence.entries.get(usize::try_from(index.checked_sub(sequence.first)?).ok()?)
+}
+
+/// The entry at an index, the one that it replaced or that was removed, and whether anything changed there.
+fn change_at(cell: &CardCell, index: u64) -> (Option<&CardEntry>, Option<&CardEntry>, bool) {
+    let (now, was) = (cell.drawing.as_ref(), cell.drawing_was.as_ref().filter(|_| cell.is_changed));
+    let (entry, before) = (entry_at(now, index), entry_at(was, index));
+    let is_comparable = [now, was].iter().all(|sequence| sequence.is_some_and(|sequence| index >= sequence.first));
+    match (entry, before) {
+        _ if !is_comparable || cell.text.is_empty() => (entry, None, false),
+        (Some(now), Some(was)) if (&now.label, now.term) == (&was.label, was.term) => {
+            (entry, None, now.is_committed && !was.is_committed)
+        }
+        _ => (entry, before, entry.is_some() || before.is_some()),
     }
 }

@@ -1,4 +1,4 @@
-//! Renders static figures of a run: cards and single tables as HTML, Markdown or SVG, and the cluster picture and the
+//! Renders static figures of a run: cards as HTML, Markdown or SVG, and the cluster picture and the
 //! space-time diagram as SVG. The CLI's `render` and the page's exports both use it.
 //!
 //! It works on plain data, such as a [`Table`] or a [`Snapshot`], so it needs no protocol and also draws recorded traces. The
@@ -6,11 +6,10 @@
 //!
 //! ```
 //! # use consensus_lab_engine as consensus_lab;
-//! use consensus_lab::lab::figure::{Style, Table};
+//! use consensus_lab::lab::figure::Table;
 //!
 //! let table = Table::plain(vec!["Node".into(), "Role".into()], vec![vec!["a".into(), "leader".into()]]);
 //! assert_eq!(table.markdown(), "| Node | Role |\n|---|---|\n| a | leader |\n");
-//! assert!(table.draw(Style::Inline).svg("Roles").starts_with("<svg"));
 //! ```
 
 mod canvas;
@@ -29,7 +28,6 @@ mod table;
 #[cfg(test)]
 mod tests;
 mod text;
-mod tokens;
 mod words;
 
 pub use cards::{CardBody, Cards, Section};

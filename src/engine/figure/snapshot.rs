@@ -1,12 +1,12 @@
-//! The input of the state table, the picture and the space-time diagram.
+//! The input of the picture and the space-time diagram.
 //!
 //! The `view` types hold `&'static str` and cannot be deserialised. These own their text and use the same JSON names,
 //! so the page can pass on a frame that it got from another wasm module.
 
 use serde::Deserialize;
 
-use crate::lab::card::{CardCell, CardColumn, CardDrawing, CardLink, CardNode};
-use crate::view::{Appearance, Cell, CellKind, ColumnInfo, EnvelopeInfo, Frame, Row, RowDrawings, StoryLine};
+use crate::lab::card::{CardCell, CardColumn, CardLink, CardNode};
+use crate::view::{Cell, EnvelopeInfo, Frame, Row, StoryLine};
 
 /// A frame, with the messages and the story that led up to it.
 #[derive(Clone, Debug, Deserialize)]
@@ -72,33 +72,6 @@ impl Snapshot {
             messages: messages.iter().cloned().map(message).collect(),
             story: story.iter().cloned().map(event).collect(),
         }
-    }
-
-    /// Adds what [`Lab`](crate::lab::Lab) returns from `setup`, `appearance` and `drawings`. A table needs it, and a
-    /// picture then shows terms.
-    #[must_use]
-    pub fn with_columns(mut self, columns: &[ColumnInfo], appearance: &Appearance, drawings: &[RowDrawings]) -> Self {
-        let column = |card: &ColumnInfo| {
-            let kind = match appearance.columns.iter().find(|style| style.id == card.id).map(|style| style.kind) {
-                Some(CellKind::Role) => "role",
-                Some(CellKind::Term) => "term",
-                Some(CellKind::Node) => "node",
-                Some(CellKind::Nodes) => "nodes",
-                Some(CellKind::Tally) => "tally",
-                Some(CellKind::Sequence) => "sequence",
-                Some(CellKind::Bytes) => "bytes",
-                _ => "text",
-            };
-            CardColumn { title: card.title.to_owned(), kind: kind.to_owned() }
-        };
-        self.columns = columns.iter().map(column).collect();
-        for (row, drawings) in self.rows.iter_mut().zip(drawings) {
-            for (column, now, was) in drawings.cells.iter().cloned() {
-                let Some(cell) = row.cells.get_mut(column) else { continue };
-                (cell.drawing, cell.drawing_was) = (now.map(CardDrawing::from), was.map(CardDrawing::from));
-            }
-        }
-        self
     }
 
     pub(super) fn index_of(&self, name: &str) -> Option<usize> {

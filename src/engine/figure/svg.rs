@@ -10,7 +10,6 @@ const CHAR_WIDTH: f64 = 0.66;
 pub(super) const LINE: f64 = 1.45;
 pub(super) const PADDING: f64 = 0.5;
 pub(super) const PX_PER_EM: f64 = 15.0;
-const CAPTION_CHARS: usize = 60;
 const MARGIN: f64 = 1.6;
 const TITLE_SIZE: f64 = 1.2;
 const SHEET_WIDTH_MIN: f64 = 26.0;
@@ -20,11 +19,7 @@ const HUES: [&str; 6] = ["#6b707c", "#2f66e0", "#0b8257", "#8a45b8", "#a36100", 
 
 pub(super) const ACCENT: &str = HUES[1];
 pub(super) const FAILED: &str = "#d62c44";
-pub(super) const CHANGED: &str = " fill=\"#ffd94d\" fill-opacity=\".24\" stroke=\"#dcb93f\" stroke-width=\".07\"";
-pub(super) const VIOLATED: &str = " fill=\"#d62c44\" fill-opacity=\".1\" stroke=\"#d62c44\"";
-pub(super) const WHITE: &str = " color=\"#fff\"";
 pub(super) const BOLD: &str = " font-weight=\"600\"";
-pub(super) const MUTED: &str = " font-size=\".87\" opacity=\".75\"";
 
 /// Where a drawing will be shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +27,7 @@ pub enum Style {
     /// In a column of text, light or dark: compact, and in the colour of the surrounding text. Users commit these
     /// figures and compare them with `render --check`, so every change to the output belongs in the changelog.
     Inline,
-    /// On a white background, as on a slide: with wider cells and a wider picture.
+    /// On a white background, as a file of its own: with a wider picture.
     Standalone,
 }
 
@@ -51,23 +46,6 @@ pub(super) struct Point {
 }
 
 impl Drawing {
-    /// Puts drawings below each other, each with a caption and a smaller note under it.
-    pub fn stack<'a>(parts: impl IntoIterator<Item = (Drawing, &'a str, String)>) -> Self {
-        let (mut width, mut top, mut body) = (CAPTION_CHARS as f64 * CHAR_WIDTH, 0.0, String::new());
-        for (part, caption, note) in parts {
-            let _ = write!(body, "<g transform=\"translate(0 {})\">{}</g>", round(top), part.body);
-            width = width.max(part.width);
-            top += part.height;
-            for row in wrap(caption, CAPTION_CHARS) {
-                top += LINE;
-                text(&mut body, Point { x: PADDING, y: top }, "", "", &row);
-            }
-            text(&mut body, Point { x: PADDING, y: top + LINE }, "", MUTED, &note);
-            top += 2.0 * LINE;
-        }
-        Self { width: round(width), height: round(top), body }
-    }
-
     /// An SVG file with a white background, the title above the drawing, and the caption and the run's URL below it.
     pub fn sheet(&self, title: &str, caption: &str, url: &str) -> String {
         let width = self.width.max(TITLE_SIZE * text_width(title)).max(text_width(url)).max(SHEET_WIDTH_MIN);
@@ -126,28 +104,6 @@ pub(super) fn text(out: &mut String, at: Point, anchor: &str, attributes: &str, 
 pub(super) fn line(out: &mut String, from: Point, to: Point, attributes: &str) {
     let [x1, y1, x2, y2] = [from.x, from.y, to.x, to.y].map(round);
     let _ = write!(out, "<path d=\"M{x1} {y1}L{x2} {y2}\"{attributes}/>");
-}
-
-pub(super) fn rect(out: &mut String, corner: Point, (width, height): (f64, f64), radius: f64, attributes: &str) {
-    let [x, y, width, height, radius] = [corner.x, corner.y, width, height, radius].map(round);
-    let _ =
-        write!(out, "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" rx=\"{radius}\"{attributes}/>");
-}
-
-/// The leader's badge, centred on a point.
-pub(super) fn crown(out: &mut String, at: Point) {
-    rect(
-        out,
-        Point { x: at.x - 0.7, y: at.y - 0.7 },
-        (1.4, 1.4),
-        0.7,
-        " fill=\"#191c23\" stroke=\"#ffcb3d\" stroke-width=\".05\"",
-    );
-    let (x, y) = (round(at.x - 0.42), round(at.y - 0.22));
-    let _ = write!(
-        out,
-        "<path d=\"M{x} {y}l.22 .2l.2 -.34l.2 .34l.22 -.2l-.08 .56h-.68z\" fill=\"#ffcb3d\" stroke=\"none\"/>"
-    );
 }
 
 /// The colour of a term.

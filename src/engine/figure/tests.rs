@@ -22,50 +22,55 @@ fn markup_in_a_cell_is_escaped_in_every_format() {
     let table = table(&[&["Node", "Log"], &["<b>", "x|y\nz"]]);
     assert_eq!(table.markdown(), "| Node | Log |\n|---|---|\n| \\<b\\> | x\\|y z |\n");
     assert!(table.html("").contains("<th scope=\"row\">&lt;b&gt;</th>"));
-    let svg = table.draw(Style::Standalone).sheet("A & B\u{1}", "", "");
+    let svg = overwrite().picture(Style::Standalone).sheet("A & B\u{1}", "", "");
     assert!(svg.contains("<title>A &amp; B\u{fffd}</title>"), "{svg}");
-    let [_title, node, log, name, first, second, _url] = texts(&svg)[..] else { panic!("{svg}") };
-    assert_eq!([node.2, log.2, name.2, first.2, second.2], ["Node", "Log", "&lt;b&gt;", "x|y", "z"]);
-    assert!(node.0 == name.0 && log.0 == first.0 && log.0 > node.0, "each cell is in its column");
 }
 
 #[test]
 fn long_text_is_wrapped_without_loss_or_overlap() {
     let long = format!("{}{} z", "a word, ".repeat(30), "x".repeat(200));
-    let svg = table(&[&["Log"], &[&long], &["end"]]).draw(Style::Standalone).sheet("", &long, "https://example.org/");
+    let svg = Drawing { width: 30.0, height: 0.0, body: String::new() }.sheet("", &long, "https://example.org/");
     let lines = texts(&svg);
     let all: String = lines.iter().map(|line| line.2).collect();
-    assert_eq!(all.replace(' ', ""), format!("Log{long}end{long}https://example.org/").replace(' ', ""));
+    assert_eq!(all.replace(' ', ""), format!("{long}https://example.org/").replace(' ', ""));
     assert!(lines.iter().all(|line| svg::text_width(line.2) < 60.0), "{svg}");
     assert!(lines[1..].windows(2).all(|pair| pair[1].1 > pair[0].1 + 1.0), "{svg}");
     assert!(lines.iter().all(|line| line.1 * 15.0 < number(&svg, "height")), "{svg}");
 }
 
 /// A deposed leader overwrites its second entry, while another node is down.
-fn overwrite() -> Snapshot {
+fn overwriting_card() -> TableCard {
     let script = "protocol raft\nnodes s1 s2 s3\nspacing 0ms\nnetwork latency=10ms\nrules ladder paper -no_op\n\
         at 0ms force no_leader at s1\nat 100ms write x=1 to s1\nat 500ms cut s1\nat 600ms write x=2 to s1\n\
         at 700ms force no_leader at s2\nat 800ms write x=3 to s2\nat 900ms crash s3\nat 1s heal s1\n";
     let mut lab = crate::testing::open(script, Some("7"), false).expect("the script is valid");
     lab.run(crate::lab::Limits { until_ms: 4_500, events_max: 1_000 }).expect("it runs");
-    let since = lab.frame_at(999, crate::lab::Unit::All);
-    Snapshot::new(&lab.frame(Some(since)), &[], &[]).with_columns(
-        &lab.setup().columns,
-        &lab.appearance(),
-        &lab.drawings(since),
-    )
+    let (since, frame) = (lab.frame_at(999, crate::lab::Unit::All), lab.status().frames);
+    table_card(&mut *lab, CardSource::Frame { since, frame }, &["log"], None)
+}
+
+fn overwrite() -> Snapshot {
+    let TableCard { frame, columns, rows, cuts, .. } = overwriting_card();
+    Snapshot { frame, columns, rows, cuts, messages: Vec::new(), story: Vec::new() }
 }
 
 #[test]
-fn a_log_is_aligned_by_index_and_an_overwritten_entry_is_struck() {
-    let table = Table::of_snapshot(&overwrite(), &[0, 1, 2]);
-    let html = table.html("");
-    assert!(html.contains("<del class=\"entry t1\">x=2 T1</del> → <b class=\"entry t2 new\">x=3 T2</b>"), "{html}");
-    assert!(html.matches("entry t2 wide").count() == 2, "the other rows have not changed: {html}");
-    let svg = table.draw(Style::Inline).svg("");
-    let firsts: Vec<f64> = texts(&svg).iter().filter(|text| text.2 == "x=1 T1").map(|text| text.0).collect();
+fn a_log_is_aligned_by_index_and_its_text_has_the_overwritten_entry() {
+    let cards = [overwriting_card()];
+    let figure = Cards::new("", &cards);
+    let html = figure.html();
+    let (was, now) = html.split_once("</del> → <b>").expect("a cell has changed");
+    assert!(was.ends_with("x=2₁") && now.split("</b>").next().is_some_and(|now| now.contains("x=3₂")), "{html}");
+    let svg = figure.svg();
+    let firsts: Vec<f64> = texts(&svg).iter().filter(|text| text.2 == "x=1").map(|text| text.0).collect();
     assert_eq!(firsts, [firsts[0]; 3]);
-    assert!(table.markdown().contains("x=3₂"), "Markdown keeps the texts");
+}
+
+#[test]
+fn cards_keep_their_numbers_in_the_run() {
+    let cards = ["One", "Two"].map(|headline| TableCard { headline: headline.into(), ..TableCard::default() });
+    let markdown = Cards { first_number: 41, ..Cards::new("", &cards) }.markdown();
+    assert!(markdown.contains("**41. One**") && markdown.contains("**42. Two**"), "{markdown}");
 }
 
 #[test]

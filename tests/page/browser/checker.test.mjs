@@ -133,7 +133,7 @@ eachBrowser.slow('a counterexample can be compared with the fixed run and turned
     await poll(() => seen(recipient)).deepEqual(sent, visit);
   }
   await press(recipient, '.compare-head button');
-  await until(recipient, () => location.hash.startsWith('#v2.'));
+  await until(recipient, () => location.hash.startsWith('#v5.'));
   // The cards have no clock.
   await oneTable(recipient);
   const place = await textsOf(recipient, '.place > span');

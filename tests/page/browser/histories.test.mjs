@@ -1,10 +1,10 @@
 // Users' files in the page: Jepsen's histories, and scripts in other encodings.
 //
-// Needs: page, raft, trace
+// Needs: page, raft, trace, editor
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drop, textOf, textsOf, until } from '../../support/browser/lab.mjs';
+import { ask, drop, openExports, textOf, textsOf, until } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 eachBrowser.short(
@@ -31,6 +31,29 @@ eachBrowser.short(
     );
   },
 );
+
+eachBrowser('among many processes the failing operation is in view, and an image has few cards', async ({ open }) => {
+  const page = await open(LESSON_ONE, { width: 1366, height: 650 });
+  const line = (process, type, what) => `INFO jepsen.util: ${process}\t:${type}\t${what}\n`;
+  const writes = (type) => Array.from({ length: 30 }, (_, process) => line(process, type, ':write\t1')).join('');
+  const read = line(30, 'invoke', ':read\tnil') + line(30, 'ok', ':read\t7');
+  await drop(page, writes('invoke') + writes('ok') + read);
+  await until(page, ({ shadowRoot }) => {
+    const [bar, pane] = ['.call.misfit', '.pane-clients'].map((one) => shadowRoot?.querySelector(one));
+    return bar && pane.scrollTop > 0 && bar.getBoundingClientRect().bottom <= pane.getBoundingClientRect().bottom;
+  });
+  await page.evaluate(() => {
+    const make = URL.createObjectURL;
+    URL.createObjectURL = (blob) => {
+      void blob.text().then((saved) => Object.assign(window, { saved }));
+      return make(blob);
+    };
+  });
+  await openExports(page);
+  await page.locator('#share-menu [aria-label="Save the cards"] button').click();
+  const svg = await poll(() => page.evaluate(() => window.saved)).match(/Tables \d+ to \d+ of \d+/);
+  assert.ok(Number(/height="([\d.]+)"/.exec(svg)[1]) < 8000, svg.slice(0, 200));
+});
 
 eachBrowser('src is decoded by its byte order mark', async ({ open }) => {
   const page = await open(LESSON_ONE);

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { chooseTab, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
-import { ask, drawn, press, textsOf, until } from '../../support/browser/lab.mjs';
+import { ask, drawn, openTools, press, textOf, textsOf, unfold, until } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const LAPTOP = { width: 1366, height: 768 };
@@ -81,4 +81,36 @@ eachBrowser('Tab enters only one of the tables', async ({ open }) => {
     assert.ok(places.length <= 12, `${places}`);
   }
   assert.equal(new Set(places.slice(0, -1).filter(Boolean)).size, 1, `${places}`);
+});
+
+const boxOf = (page, selector) =>
+  ask(page, ({ shadowRoot }, one) => shadowRoot.querySelector(one).getBoundingClientRect().toJSON(), selector);
+
+eachBrowser('a phone shows the result of a write, and says where an action after Back has gone', async ({ open }) => {
+  const page = await open(PAGE, { width: 360, height: 740 });
+  await untilHealth(page, 'working');
+  await page.click(await offered(page, 3));
+  await poll(() => textOf(page, '.live-card .request-line')).match(/stored/);
+  const boxes = () => Promise.all(['.live-card .request-line', '.bar'].map((one) => boxOf(page, one)));
+  await poll(boxes).satisfies(([line, bar]) => assert.ok(line.top > 0 && line.bottom <= bar.top));
+  await poll(() => textsOf(page, '.timeline-pin.in-view, .notice')).deepEqual([]);
+  await press(page, '.back');
+  await poll(() => textsOf(page, '.timeline-pin.in-view')).satisfies((pins) => assert.equal(pins.length, 1));
+  await page.click(await offered(page, 0));
+  await poll(() => textOf(page, '.notice')).match(/That happened now/);
+});
+
+eachBrowser('the matrix of links stays in place when a link is cut', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  await openTools(page);
+  for (const panel of ['.panel-delays', '.panel-links']) await unfold(page, panel);
+  await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.links').scrollIntoView({ block: 'center' }));
+  await drawn(page);
+  const { top } = await boxOf(page, '.links');
+  await page.click('#lab >>> .links td input');
+  await poll(() => textOf(page, '.panel-partition')).match(/cannot send to/);
+  await poll(() => boxOf(page, '.links')).satisfies((box) =>
+    assert.ok(Math.abs(box.top - top) < 2, `${box.top - top}`),
+  );
 });

@@ -1,11 +1,11 @@
-// A link, a reload and a saved run have the cards that their author saw.
+// A link, a reload, a saved run and an export have the cards that their author saw.
 //
 // Needs: page, element, editor, checker, watercraft, raft, itchain, pocket, step-watercraft, step-raft, step-itchain, step-pocket
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { action, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
-import { ask, drawn, drop, reload, textsOf, until } from '../../support/browser/lab.mjs';
+import { ask, drawn, drop, openExports, reload, textsOf, until } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const LAPTOP = { width: 1366, height: 768 };
@@ -28,7 +28,8 @@ async function cardsOf(page) {
   const arrow = ({ from, to, label, fate }) => `${from} ${to} ${label} ${fate}`;
   return cards.map(({ number, when, badge, caption, columns, frame, sides, picture, requests }) => ({
     head: `${number} ${when} ${badge?.text}`,
-    words: `${caption.headline}. ${caption.text}`,
+    headline: `${number}. ${caption.headline}`,
+    text: caption.text,
     columns: columns.ranks.map(([index]) => setup.columns[index].title).join(),
     rows: frame.rows.map(({ name, status, cells }) => [name, status, ...cells.map(({ text }) => text)].join('|')),
     sides: sides.join('|'),
@@ -64,8 +65,20 @@ const savedRun = (page) =>
     return captureRun(element.lab, { isFree: true, address: '', ...element.shownView, cards: element.keptCards }).text;
   });
 
+/** The numbers and headlines in the Markdown that *Copy the cards* gives. */
+async function exportedHeadlines(page) {
+  await page.evaluate(() => {
+    const writeText = async (copied) => Object.assign(window, { copied });
+    Object.defineProperty(navigator, 'clipboard', { value: { writeText } });
+  });
+  await openExports(page);
+  await page.locator('#share-menu [aria-label="Copy the cards"] button').click();
+  const markdown = await poll(() => page.evaluate(() => window.copied)).ok();
+  return markdown.match(/(?<=^\*\*)\d+\. .*(?=\*\*$)/gm).map((line) => line.replace(/\\(.)/g, '$1'));
+}
+
 for (const [index, key] of ['watercraft', 'raft', 'itchain', 'pocket'].entries())
-  eachBrowser(`a link, a saved run and a reload have the cards of clicks in ${key}`, async ({ open }) => {
+  eachBrowser(`a link, a saved run, a reload and an export have the cards of clicks in ${key}`, async ({ open }) => {
     const page = await open(`${PAGE}#home/${key}`, LAPTOP);
     await clickAround(page, seeded(1_234_567 + index));
     await ask(page, (element) => element.pause());
@@ -74,6 +87,11 @@ for (const [index, key] of ['watercraft', 'raft', 'itchain', 'pocket'].entries()
     assert.ok(authors.length > 2, 'the clicks have made cards');
     const { hash } = new URL(await ask(page, (element) => element.toURL()));
     const text = await savedRun(page);
+    const exported = await exportedHeadlines(page);
+    assert.deepEqual(
+      exported.slice(0, authors.length),
+      authors.map(({ headline }) => headline),
+    );
     await reload(page);
     await assertSame(page, authors, 'after a reload');
     await drop(page, text);

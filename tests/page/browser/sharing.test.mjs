@@ -48,7 +48,7 @@ eachBrowser.main('a link leads another reader to the same moment', async ({ open
   const notices = await textsOf(other, '.notice');
   assert.deepEqual(notices, []);
   const hash = await other.evaluate(() => location.hash);
-  assert.match(hash, /^#v2\./, 'the URL remains shareable');
+  assert.match(hash, /^#v5\./, 'the URL remains shareable');
 });
 
 eachBrowser('a link restores the verdict, branch, view and recorded length', async ({ open, url }) => {

@@ -71,6 +71,25 @@ test('the view, frame unit and deleted branches are optional', () => {
   assert.deepEqual(readRecord(textOf(extended)), { record: extended });
 });
 
+test('cards make it format 5, and wrong ones are refused', () => {
+  const tables = { frames: [2, 9], covered: 12, added: [{ frame: 4, since: 2 }], showsMain: false };
+  const cards = { tables: [tables, null], columns: [['term', true]], computed: [], preferred: [], first: 1 };
+  const text = textOf({ ...RECORD, cards });
+  assert.match(text, /^consensus-lab run 5 /);
+  assert.deepEqual(readRecord(text), { record: { ...RECORD, cards } });
+  assert.match(diagnosticOf(text.replace('run 5', 'run 2')), /not a valid run/);
+  const wrongTables = [{ frames: [9, 2] }, { frames: [-1] }, { added: [{ frame: 1, since: 2 }] }, { covered: '1' }];
+  const wrong = [
+    ...wrongTables.map((one) => ({ tables: [{ ...tables, ...one }] })),
+    { tables: [7] },
+    { columns: [['term']] },
+    { computed: [1] },
+    { first: 0.5 },
+  ];
+  for (const one of wrong)
+    assert.match(diagnosticOf(textOf({ ...RECORD, cards: { ...cards, ...one } })), /not a valid run/);
+});
+
 test('data that is not a record is reported as foreign', () => {
   for (const stored of [undefined, null, 7, '', 'garbage', '{"run": 1}', {}, [], new Uint8Array(8), { toString: null }])
     assert.equal(diagnosticOf(stored), 'it is not a saved run');

@@ -245,3 +245,12 @@ test('the link of a changed run marks the failures that its sender saw', async (
     assert.deepEqual(marksOf((await reopened(lab, () => ({}))).lab), marksOf(lab));
   }
 });
+
+test('a run that plays differently keeps its author’s columns, but not the tables', async () => {
+  const lab = await played(RAFT, 40);
+  const tables = [{ frames: [3, 20], covered: 40, added: [] }];
+  const cards = { tables, columns: [['term', false]], computed: [], preferred: [], first: 1 };
+  assert.deepEqual((await reopened(lab, () => ({ cards }))).cards, cards);
+  const other = await reopened(lab, ({ script }) => ({ cards, script: script.replace(/seed +1/, 'seed 2') }));
+  assert.deepEqual(other.cards, { ...cards, tables: [], first: undefined });
+});

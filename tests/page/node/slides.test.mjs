@@ -17,14 +17,13 @@ test('failures and elections outrank other events, and order is preserved', () =
 test('a run’s text is escaped in slides', () => {
   const slide = {
     time: '1.00 s',
-    sentence: 'a <b> & c',
-    table: '<table></table>',
-    columns: 1,
-    picture: '<svg></svg>',
+    headline: 'a <b> & c',
+    text: 'd <e>',
+    card: '<table></table>',
     notes: ['</aside>'],
   };
   const text = toSlides({ title: '</title><script>', link: 'https://a.example/#"x"', slides: [slide] }, '');
-  assert.match(text, /<h1>a &lt;b&gt; &amp; c<\/h1>/);
+  assert.match(text, /<h1>a &lt;b&gt; &amp; c<\/h1><p>d &lt;e&gt;<\/p>/);
   assert.match(text, /<table><\/table>/);
   assert.match(text, /<p>&lt;\/aside&gt;<\/p>/);
   assert.match(text, /href="https:\/\/a\.example\/#&quot;x&quot;"/);
@@ -38,7 +37,7 @@ test('a failure’s slide is followed by its chain, as text', () => {
     { frame: 4, timeMs: 200, text: 'b wins.', detail: '', instead: '' },
   ].map((event) => ({ ...event, lastFrame: event.frame, lastTimeMs: event.timeMs }));
   const explanation = { headline: 'Two <leaders>', chain, shortChain: chain, steps: [], rules: [] };
-  const slide = { time: '0.20 s', sentence: 'b wins.', table: '', columns: 1, picture: '', notes: [], explanation };
+  const slide = { time: '0.20 s', headline: 'b wins', text: '', card: '', notes: [], explanation };
   const text = toSlides({ title: 'Votes', link: '', slides: [slide] }, '');
   assert.match(
     text,

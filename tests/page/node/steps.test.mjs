@@ -73,7 +73,7 @@ test('each of a thousand rows is on its page, and on a slide as text', () => {
     [0, 500, 501, 2000].map((frame) => Object.values(pageOf({ rows, frame })).join()),
     ['0,500', '0,500', '500,1000', '500,1000'],
   );
-  const slide = { time: '', sentence: '', table: '', columns: 1, picture: '', notes: [], explanation };
+  const slide = { time: '', headline: '', text: '', card: '', notes: [], explanation };
   const slides = toSlides({ title: '', link: '', slides: [slide] }, '').split('<section');
   const counts = slides.map((html) => html.split('log – → &lt;x&gt;').length - 1);
   assert.equal(

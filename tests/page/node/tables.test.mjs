@@ -29,13 +29,8 @@ test('a CSV has no formula, and keeps negative numbers', () => {
 });
 
 test('tables reach the renderer, and malformed input is an error', async () => {
-  assert.match(
-    await render(({ tableMarkdown }) => tableMarkdown(CELLS)),
-    /^\| Node \| Log \|\n.*\n\| a \| x\\\|y, "z" \|/,
-  );
   assert.match(await render(({ tableHtml }) => tableHtml(CELLS)), /<th scope="row">&lt;b&gt;<\/th>/);
   await assert.rejects(render(({ tableHtml }) => tableHtml({ heads: 1 })));
-  assert.match(await render(({ tableSvg }) => tableSvg(CELLS, null)), />two<\/text>.*>lines<\/text>/);
 });
 
 test('a snippet contains the element, with the same table as a no-script fallback', async () => {

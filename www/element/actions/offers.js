@@ -14,6 +14,8 @@ import { renderOffers } from '../../view/offers.js';
 /** @typedef {import('./declared-offers.js').Offer} Offer */
 /** @typedef {Needs<'lab' | 'shown'> & {model: Pick<import('../scene.js').Scene['model'], 'frame' | 'marks'>}} Moment */
 
+const ACTED_NOW = 'That happened now. To act at an earlier table, tap its heading first.';
+
 /**
  * @param {Moment} moment
  * @param {number} number - for `{n}`, which no title has
@@ -75,8 +77,11 @@ export function createOffers({ lab, exclusive, shown, playback, player, actions 
       const offer = await exclusive(() => current(index));
       if (!offer) return;
       if (offer.needs !== '') return note(shown, offer.needs);
+      // On a phone, the live card is not pinned beside the earlier one that the reader is looking at.
+      const isUnseen = shown.isPhone && shown.series?.isAtLiveCard && !shown.strip.isAtEnd;
       // They are queued together, so that nothing is drawn between them.
       await Promise.all(offer.lines.map((line) => actions.act(line)));
       if (shown.series?.hasLiveCard) player.play();
+      if (isUnseen) note(shown, ACTED_NOW);
     });
 }

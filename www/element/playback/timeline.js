@@ -42,7 +42,9 @@ export function drawTimeline(scene, stops) {
       now: hasNow && series?.isAtLiveCard ? null : { frame: status.frame, timeMs: nowMs },
       words: `${placeOf(scene)}, ${clockOf(lab)(nowMs)}: ${model.caption.headline}.`,
       outages: () => placeOutages(model, outages, scale, numbered),
-      inView: isStrip ? [series?.tables[strip.first]?.frame ?? 0, series?.tables[strip.last]?.frame ?? -1] : null,
+      inView: isStrip
+        ? [series?.tables[strip.first]?.frame ?? Infinity, series?.tables[strip.last]?.frame ?? -1]
+        : null,
       hits: shown.found?.branch === status.branch ? shown.found.hits : isStrip ? [] : stops,
       looks: MARKS,
       width: shown.timelineWidth,

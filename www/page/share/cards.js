@@ -6,6 +6,7 @@
 import { cardOf } from '../../element/cards/card-plan.js';
 import { tablesOf, titleOf, upToShown } from '../../element/cards/deck.js';
 import { cardColumns } from '../../element/cards/card-columns.js';
+import { appended } from '../../run/time/tables.js';
 import { inOrder } from '../../viewer/parts/column-plan.js';
 import { failingNode } from '../../viewer/parts/failing.js';
 import { connectionsOf, throughHubs } from '../../viewer/picture/ground.js';
@@ -13,10 +14,12 @@ import { connectionsOf, throughHubs } from '../../viewer/picture/ground.js';
 /** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../../element/scene.js').Scene} Scene */
 /** @typedef {import('../../element/cards/card-plan.js').Tables} Tables */
-/** The renderer's input. `notes` are lines below the cards. @typedef {{title: string, cards: object[], notes: string[]}} Figure */
+/** The renderer's input. `notes` are lines below the cards. @typedef {{title: string, cards: object[], notes: string[], firstNumber?: number}} Figure */
 
 /** Of more tables than this, unless an author has written them, those up to the shown one are exported. */
 const CARDS_MAX = 40;
+/** Of a large cluster, or a history with many processes, fewer are exported, so that an image stays readable. */
+const ROWS_MAX = 200;
 
 /** An SVG file with all cards of a run, in its author's words if it has written tables. @param {ConsensusLab} element */
 export async function cardsSvg(element) {
@@ -34,12 +37,13 @@ export async function figureOfRun(element) {
   const scene = await sceneOf(element);
   const series = await tablesOf(scene);
   const { tables } = series;
-  const indices = upToShown(scene, series, tables.every(({ written }) => written) ? tables.length : CARDS_MAX);
+  const fitting = Math.max(2, Math.min(CARDS_MAX, Math.floor(ROWS_MAX / scene.shown.rowsMax)));
+  const indices = upToShown(scene, series, tables.every(({ written }) => written) ? tables.length : fitting);
   const cards = indices.map((index) => tableCard(scene, series, index));
   const [first = 0] = indices;
   const notes =
     cards.length < tables.length ? [`Tables ${first + 1} to ${first + cards.length} of ${tables.length}.`] : [];
-  return { title: titleOf(scene), cards, notes };
+  return { title: titleOf(scene), cards, notes, firstNumber: first + 1 };
 }
 
 /**
@@ -59,6 +63,17 @@ export async function figureOfMoment(element, columns) {
       ? tableCard(scene, shown.series, index)
       : tableCard({ ...scene, shown: { ...shown, named } }, { tables: [{ frame, since }], mainCount: 0 }, 0);
   return { title: titleOf(scene), cards: [card], notes: [] };
+}
+
+/**
+ * A card for each of these frames of the shown branch, with what has happened since the one before.
+ * @param {ConsensusLab} element
+ * @param {number[]} frames - in order
+ */
+export async function cardsAt(element, frames) {
+  const scene = await sceneOf(element);
+  const series = { tables: appended([], frames), mainCount: 0 };
+  return frames.map((_, index) => tableCard(scene, series, index));
 }
 
 /**

@@ -12,7 +12,7 @@ import { toSlides } from '../../text/slides.js';
 import { cellsOf } from '../../text/tables.js';
 import { fetchCss } from '../../viewer/css.js';
 import { h } from '../../viewer/dom.js';
-import { chosenColumns, figureOfMoment, figureOfRun, sceneOf } from './cards.js';
+import { cardsAt, chosenColumns, figureOfMoment, figureOfRun, sceneOf } from './cards.js';
 import { openEmbed, openMissionEmbed } from './embed.js';
 import { DIAGRAM, csvOf, jsonLinesOf, keyMomentsOf, mermaidOf, shiVizOf } from './export-run.js';
 import { fillSlides } from './slides.js';
@@ -56,20 +56,10 @@ function columnsOf(lab, frames) {
  * Converts a frame to the figure renderer's input format.
  * @param {Lab} lab
  * @param {import('../../engine/messages.js').Frame} frame
- * @param {import('../../engine/messages.js').Message[]} [messages]
+ * @param {import('../../engine/messages.js').Message[]} messages
  */
-function snapshotOf({ setup }, frame, messages = []) {
+function snapshotOf({ setup }, frame, messages) {
   return { ...frame, columns: setup.columns, messages, story: [] };
-}
-
-/**
- * A table with typed cells.
- * @param {Lab} lab
- * @param {import('../../engine/messages.js').Frame} frame
- * @param {number[]} shown
- */
-function typedCells(lab, frame, shown) {
-  return { ...cellsOf(lab.setup, frame, shown), snapshot: snapshotOf(lab, frame), shown };
 }
 
 /** The data about the current frame that all export formats share. @param {ConsensusLab} element */
@@ -212,29 +202,17 @@ async function spaceTime(element, address) {
  */
 async function slides(element, frames) {
   const lab = await element.ready;
-  const { frame: shown } = lab.status();
-  const moments = frames.map((number) => {
-    // `messages` reads at the current frame.
-    lab.seek(number);
-    return { frame: lab.frame(), messages: lab.messages(PICTURE_MESSAGES) };
-  });
-  lab.seek(shown);
-  const explanations = await Promise.all(
-    moments.map(({ frame }) => frame.mark === 'failure' && lab.explain(frame.frame)),
-  );
-  const columns = columnsOf(
-    lab,
-    moments.map(({ frame }) => frame),
-  );
-  const made = await render(({ tableHtml, pictureSvg }) =>
-    moments.map(({ frame, messages }, index) => ({
+  const cards = await cardsAt(element, frames);
+  const moments = frames.map((frame) => lab.frame({ frame, isTextOnly: true }));
+  const explanations = await Promise.all(moments.map(({ frame, mark }) => mark === 'failure' && lab.explain(frame)));
+  const made = await render(({ cardsHtml }) =>
+    cards.map(({ headline, text, ...card }, index) => ({
       explanation: explanations[index] || null,
-      time: clockOf(lab)(frame.timeMs),
-      sentence: frame.sentence,
-      table: tableHtml(typedCells(lab, frame, columns)),
-      columns: columns.length + 1,
-      picture: pictureSvg(snapshotOf(lab, frame, messages), null),
-      notes: frame.reasons.map(({ text }) => text),
+      time: card.when,
+      headline,
+      text,
+      card: cardsHtml({ title: '', cards: [card], notes: [] }),
+      notes: moments[index]?.reasons.map(({ text }) => text) ?? [],
     })),
   );
   const [link, css] = await Promise.all([plainLink(element), fetchCss(import.meta.url, 'slides.css')]);

@@ -26,7 +26,7 @@ import { pageOf } from '../parts/calls-page.js';
 const WIDTH_MIN = 3;
 /** The approximate width of a character, in percent of the lane. */
 const CHAR_WIDTH = 0.8;
-/** A narrow view scrolls to the answer that fits no order, and leaves this much room beside it. */
+/** The view scrolls to the answer that fits no order, and leaves this much room beside it. */
 const MARGIN_PX = 24;
 /** Only this many of the latest faults are drawn and listed. */
 const FAULTS_MAX = 100;
@@ -107,8 +107,9 @@ export function renderClients(host, data, send) {
     lanes.querySelector('.client-faults')?.remove();
     if (calls.length > 0) lanes.append(faultsOf(page, span, send));
     const misfit = lanes.querySelector('.misfit');
-    if (misfit)
-      host.scrollLeft += misfit.getBoundingClientRect().right - host.getBoundingClientRect().right + MARGIN_PX;
+    if (!misfit) return;
+    const [bar, view] = [misfit.getBoundingClientRect(), host.getBoundingClientRect()];
+    host.scrollBy(bar.right - view.right + MARGIN_PX, Math.max(0, bar.bottom - view.bottom + 2 * MARGIN_PX));
   });
 }
 
