@@ -10,7 +10,7 @@ export * as explanation from './failure/explanation.js';
 export { loadSteps, withViolations } from './failure/failures.js';
 export { drawMode } from './playback/mode.js';
 export { drawOverTime } from './cards/over-time.js';
-export { deckOf } from './cards/deck.js';
+export { settledDeck } from './cards/deck.js';
 export { drawPrintout } from './cards/printout.js';
 export { nextTable } from '../run/time/tables.js';
 export { scrollTables, scrollToNow } from '../viewer/cards/strip.js';

@@ -48,6 +48,7 @@ export function createDrawing(needs) {
   const skim = createSkim(request);
   let requested = 0;
   let drawnAt = '';
+  let drawnCards = '';
   /** How many of the lab's notices have been shown. */
   let noticesSeen = 0;
   let isPressed = false;
@@ -87,6 +88,9 @@ export function createDrawing(needs) {
     scene = { lab, layout, shown, send, model, storyLog, forks, redraw: request };
     keepFocus(root, layout.body, () => drawScene(scene));
     reflection.reflect(model, isSkimmed);
+    const cards = cardsKey(shown);
+    if (cards !== drawnCards && !model.isPlaying && !isSkimmed) reflection.settle();
+    drawnCards = cards;
     if (shown.isFramed) reflectTool(root.host, shown);
     drawnAt = momentOf(status);
     throttle.drew(drawnAt);
@@ -154,4 +158,9 @@ function reflectTool(host, shown) {
 /** A key that identifies the rendered state. @param {import('../engine/messages.js').Status} status */
 function momentOf({ branch, frame, frames }) {
   return `${branch}.${frame}.${frames}`;
+}
+
+/** Changes with the tables and columns that the address has. @param {import('./scene.js').Shown} shown */
+function cardsKey({ columnChoice, computed, series }) {
+  return [...columnChoice, ...computed, series?.tables.length, series?.mainCount].join();
 }

@@ -223,7 +223,7 @@ function assemble(host, root, options, opened, signal) {
   /** @param {Command} command @returns {Promise<unknown>} the error, if the command was refused */
   async function send(command) {
     let refused = null;
-    const [compared, chosen] = [comparison(), choicesOf(shown)];
+    const compared = comparison();
     try {
       await runCommand(command);
     } catch (error) {
@@ -233,7 +233,7 @@ function assemble(host, root, options, opened, signal) {
       showError(error);
     }
     if (!signal.aborted) await exclusive(drawing.draw).catch(showError);
-    if (comparison() !== compared || choicesOf(shown) !== chosen) reflection.settle();
+    if (comparison() !== compared) reflection.settle();
     return refused;
   }
 
@@ -255,19 +255,15 @@ function assemble(host, root, options, opened, signal) {
     playback.dispose();
     lab.dispose();
   });
-  const cards = () => cardsOf({ exclusive, drawing });
+  const cards = () => cardsOf({ exclusive, drawing, send, signal });
   return { shown, layout, playback, player, drawing, send, showError, link, address, cards };
 }
 
-/** @param {Needs<'exclusive' | 'drawing'>} needs */
-async function cardsOf({ exclusive, drawing }) {
+/** @param {Needs<'exclusive' | 'drawing' | 'send' | 'signal'>} needs */
+async function cardsOf(needs) {
   await loadPanes();
-  const { deckOf } = /** @type {NonNullable<ReturnType<typeof loadedPanes>>} */ (loadedPanes());
-  return exclusive(() => deckOf(drawing.scene()));
+  return /** @type {NonNullable<ReturnType<typeof loadedPanes>>} */ (loadedPanes()).settledDeck(needs);
 }
-
-/** Changes when the reader chooses other columns or tables, which the address has. @param {import('./scene.js').Shown} shown */
-const choicesOf = ({ columnChoice, computed, series }) => [...columnChoice, ...computed, series?.mainCount].join();
 
 /** What a saved run has of the view state. @param {import('./scene.js').Shown} shown */
 const viewOf = ({ tab, unit, removed }) => ({ tab, unit, removed: [...removed] });
@@ -278,13 +274,18 @@ const viewOf = ({ tab, unit, removed }) => ({ tab, unit, removed: [...removed] }
  * @param {boolean} [hasLinkedSource] - the plug-in's source came in the address
  */
 function createLinks({ lab, shown, exclusive }, comparison, hasLinkedSource = false) {
-  const link = (/** @type {boolean} */ hasSource) =>
+  const capture = (/** @type {boolean} */ hasSource, /** @type {boolean} */ hasPlace) =>
     exclusive(async () => {
-      const { captureLink } = await loadLinks();
-      return captureLink(lab, { ...shown, cards: keptCardsOf(lab, shown) }, comparison(), { hasSource });
+      const { captureLink, hasStory } = await loadLinks();
+      const kept = keptCardsOf(lab, shown, Boolean(comparison()) || hasStory(lab));
+      const cards = kept && !hasPlace ? { ...kept, first: undefined } : kept;
+      return captureLink(lab, { ...shown, cards }, comparison(), { hasSource });
     });
-  // Browsers keep, sync and suggest addresses, so no source is added to one.
-  return { link, address: () => link(hasLinkedSource) };
+  // Browsers keep, sync and suggest addresses, so no source is added to one. Nor does scrolling change it.
+  return {
+    link: (/** @type {boolean} */ hasSource) => capture(hasSource, true),
+    address: () => capture(hasLinkedSource, false),
+  };
 }
 
 /**

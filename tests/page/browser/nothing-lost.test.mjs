@@ -155,6 +155,11 @@ eachBrowser('“Start again” can be undone, on the home screen and in a story'
   const story = await open(`${PAGE}#raft/story-failover`);
   await story.click(await offered(story, 2));
   await untilTable(story, 'Fault: partition');
+  // A run that has just been changed still has the story's address.
+  await story.evaluate(() => {
+    const keepAddress = () => history.replaceState(history.state, '', '#raft/story-failover');
+    document.addEventListener('click', keepAddress, { capture: true, once: true });
+  });
   await startAgainAndUndo(story, '#story-other::-p-text(Start again)');
 });
 

@@ -79,7 +79,7 @@ eachBrowser.main('a shipped plug-in is loaded when it is chosen, and runs in wor
   await poll(() => textOf(page, '.live-card .state')).match(/Chosen.*x/);
   const run = await ask(page, async (element) => [element.lab.engine, element.lab.alive() > 1, await element.toURL()]);
   assert.deepEqual(run.slice(0, 2), ['workers', true]);
-  assert.match(run[2], /#v2\./);
+  assert.match(run[2], /#v5\./);
 });
 
 eachBrowser('a misspelled name of a shipped plug-in gets a suggestion', async ({ open }) => {
@@ -153,7 +153,7 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   });
   await author.locator('#checker .checker-buttons ::-p-text(Copy its link)').click();
   const { hash } = new URL(await poll(() => author.evaluate(() => window.copied)).ok());
-  assert.match(hash, /^#v3\./);
+  assert.match(hash, /^#v5\./);
   const { kept } = await readLink(hash);
   assert.equal(kept.plugin.js, STARTER);
   // Its later requests would count as the reader's.

@@ -87,7 +87,7 @@ eachBrowser.main('only a link, an embed and a saved run carry the source, and th
   await choice(entries.indexOf('Slides …'));
   await page.locator('#share-menu .main-button:not(#share)').click();
   const slides = await next();
-  assert.ok(slides.includes('#v3.') && !slides.includes('homework'));
+  assert.ok(slides.includes('#v5.') && !slides.includes('homework'));
 
   await page.locator('#share-more').click();
   await page.locator('#share-menu ::-p-text(Embed …)').click();

@@ -5,7 +5,18 @@
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { action, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
-import { ask, drawn, drop, openExports, reload, textsOf, until } from '../../support/browser/lab.mjs';
+import {
+  ask,
+  drawn,
+  drop,
+  openExports,
+  reload,
+  replayWithRule,
+  textsOf,
+  tool,
+  until,
+} from '../../support/browser/lab.mjs';
+import { readLink, writeLink } from '../../../www/run/saved/link.js';
 import { poll } from '../../support/poll.mjs';
 
 const LAPTOP = { width: 1366, height: 768 };
@@ -129,4 +140,46 @@ eachBrowser('a link has its author’s columns, and opens at the cards that were
   await assertSame(reader, authors, 'in a link');
   await poll(() => inView(reader)).equal(pins);
   await poll(() => isAtStart(reader)).equal('true');
+});
+
+const timesOf = async (page) => (await cardsOf(page)).map(({ head }) => head.split(' ').slice(0, 2).join(' '));
+const hashOf = async (page) => new URL(await ask(page, (element) => element.toURL())).hash;
+
+const CHANGES = {
+  'a replay with the rule on': async (page) => {
+    await tool(page, 'why');
+    await replayWithRule(page);
+    await until(page, ({ branch, paused }) => branch === 1 && paused);
+  },
+  'a story with a further action': (page) =>
+    ask(page, (element) => element.seek(Number.MAX_SAFE_INTEGER).then(() => element.act('crash Michel'))),
+};
+
+for (const [name, change] of Object.entries(CHANGES))
+  eachBrowser(`a link to ${name} has the same moments`, async ({ open }) => {
+    const page = await open(`${PAGE}#raft/r-vote-once`, LAPTOP);
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.strip-track table'));
+    await change(page);
+    const authors = await timesOf(page);
+    const reader = await open(PAGE + (await hashOf(page)), LAPTOP);
+    await until(reader, ({ lab }) => lab);
+    await poll(() => timesOf(reader)).deepEqual(authors);
+  });
+
+eachBrowser('a link cannot give a card other words or columns than the engine’s', async ({ open }) => {
+  const page = await open(`${PAGE}#home/raft`, LAPTOP);
+  await untilHealth(page, 'working');
+  const { kept } = await readLink(await hashOf(page));
+  await page.close();
+  const [tables] = kept.cards.tables;
+  const frame = tables.frames.at(-1) - 1;
+  const forged = { frame, since: 0, headline: 'Forged', text: 'Forged', written: {} };
+  const computed = ['', 'role is\nleader'];
+  const cards = { ...kept.cards, computed, tables: [{ ...tables, frames: [], added: [forged, forged] }] };
+  const reader = await open(PAGE + (await writeLink({ ...kept, cards })), LAPTOP);
+  await until(reader, ({ lab }) => lab);
+  const shown = await poll(() => cardsOf(reader)).ok();
+  assert.doesNotMatch(JSON.stringify(shown), /Forged/);
+  assert.notDeepEqual(shown[1]?.rows, shown[0].rows);
+  assert.match(shown[0].columns, /^role is leader,Role/);
 });

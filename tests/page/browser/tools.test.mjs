@@ -480,7 +480,7 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
     return page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).saved));
   };
   const markdown = await exported('::-p-text(Markdown table)');
-  assert.match(markdown, /\| Node \| Role \|.*\| Michel \| ✗ ◑ candidate → \*\*♛ leader\*\* \|.*\(http.*#v2\./s);
+  assert.match(markdown, /\| Node \| Role \|.*\| Michel \| ✗ ◑ candidate → \*\*♛ leader\*\* \|.*\(http.*#v5\./s);
   const csv = await exported('::-p-text(CSV)');
   assert.match(csv, /^frame,time_ms,what happened,node,status,role,.*,Michel,running,♛ leader,/s);
   for (const drawing of ['picture', 'space-time diagram', 'Save the cards']) {

@@ -114,3 +114,16 @@ eachBrowser('the viewer refuses what is no cards of its version', async ({ open 
   for (const error of errors.slice(0, 3)) assert.match(error, /These are no cards/);
   assert.match(errors[3], /of version 0\.0\.1, and the viewer is \d.*Make them again/);
 });
+
+eachBrowser('cards() waits for a failure’s own cards, whichever view is shown', async ({ open }) => {
+  const script = `protocol raft\nnodes a b c\nspacing 0ms\nrules -vote_once
+at 100ms force no_leader at a\nat 100ms force no_leader at b\nrun 2s\nexpect by 2s not property election_safety`;
+  const decks = [];
+  for (const view of ['over-time', 'table']) decks.push(JSON.parse((await authored(open, { script, view })).json));
+  const [shown, hidden] = decks.map(({ cards }) =>
+    cards.map(({ badge, caption }) => `${badge?.kind} ${caption.headline}`),
+  );
+  assert.deepEqual(hidden, shown);
+  const kinds = decks[0].cards.slice(0, decks[0].strip.mainCount).map(({ badge }) => badge?.kind);
+  assert.deepEqual([kinds.includes('turn'), kinds.at(-1)], [true, 'violation']);
+});

@@ -115,7 +115,7 @@ test('a record with any one character changed is rejected', () => {
 });
 
 test('a newer record format is reported as such', () => {
-  for (const kind of [4, 10])
+  for (const kind of [6, 10])
     assert.match(
       diagnosticOf(textOf(RECORD).replace('run 2', `run ${kind}`)),
       /^it has format \d+, which needs a newer version/,

@@ -1,10 +1,10 @@
 /**
- * The cards of the shown branch as one whole, for the viewer and the exports. They are those that Over time shows, also
- * while another view is open.
+ * The cards of the shown branch as one whole, for the viewer and the exports.
  */
 
 import { cardOf } from './card-plan.js';
 import { stripOf } from './over-time.js';
+import { chooseTables, isUnrecorded } from './table-series.js';
 import { cardsTimeline } from '../playback/timeline.js';
 import { nameOf } from '../scene.js';
 import { recordStops } from '../../run/play/stops.js';
@@ -17,14 +17,34 @@ import { appended, tablesToEnd } from '../../run/time/tables.js';
 const CARDS_MAX = 100;
 /** The page gets its turn after this long. */
 const SLICE_MS = 30;
+/** The pause between two looks at whether the tables are settled. */
+const POLL_MS = 50;
 
 /**
- * @param {Scene} scene
- * @returns {Promise<import('../../viewer/index.js').Deck>}
+ * The cards that Over time shows, or would show, once the scenario has been recorded and its failure explained.
+ * @param {import('../needs.js').Needs<'exclusive' | 'drawing' | 'send' | 'signal'>} needs
  * @throws {Error} before the first step
  */
-export async function deckOf(scene) {
-  const series = await tablesOf(scene);
+export async function settledDeck({ exclusive, drawing, send, signal }) {
+  for (;;) {
+    const refused = await send({ do: isUnrecorded(drawing.scene()) ? 'record' : 'redraw' });
+    signal.throwIfAborted();
+    if (refused) throw refused;
+    const deck = await exclusive(async () => {
+      const scene = drawing.scene();
+      const series = scene.shown.series ?? chooseTables(scene);
+      if (series.isPending) return null;
+      // A failure's steps are no cards.
+      const usual = scene.shown.seenTables.get(series.branch)?.usual ?? [];
+      return deckOf(scene, copied(series.steps ? { tables: usual, mainCount: 0 } : series));
+    });
+    if (deck) return deck;
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  }
+}
+
+/** @param {Scene} scene @param {Tables} series @returns {Promise<import('../../viewer/index.js').Deck>} */
+async function deckOf(scene, series) {
   const indices = upToShown(scene, series, CARDS_MAX);
   const strip = stripOf(scene, series);
   const cards = [];
@@ -49,13 +69,16 @@ export async function deckOf(scene) {
   };
 }
 
-/** @param {Scene} scene @returns {Promise<Tables>} @throws {Error} if there is no table yet */
+/** The tables to export at once. @param {Scene} scene @returns {Promise<Tables>} */
 export async function tablesOf(scene) {
   const { series } = scene.shown;
-  const found = series && !series.steps && !series.isPending ? series : await unseenTables(scene);
-  if (found.tables.length === 0) throw new Error('Nothing has happened yet. Go to a later step.');
-  // The home screen's list grows in place.
-  return { ...found, tables: [...found.tables] };
+  return copied(series && !series.steps && !series.isPending ? series : await unseenTables(scene));
+}
+
+/** The home screen's list grows in place. @param {Tables} series @throws {Error} if there is no table yet */
+function copied(series) {
+  if (series.tables.length === 0) throw new Error('Nothing has happened yet. Go to a later step.');
+  return { ...series, tables: [...series.tables] };
 }
 
 /** The tables of a run whose cards are not in view. @param {Scene} scene @returns {Promise<Tables>} */

@@ -6,21 +6,41 @@
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('../../run/saved/kept-cards.js').KeptCards} KeptCards */
 
-/** @param {Lab} lab @param {Shown} shown @returns {KeptCards | undefined} undefined if there is nothing to keep */
-export function keptCardsOf(lab, shown) {
-  const { seenTables, columnChoice, computed, preferred = [] } = shown;
+/**
+ * @param {Lab} lab
+ * @param {Shown} shown
+ * @param {boolean} [hasStory] - the stored script still has the tables that the run's script writes
+ * @returns {KeptCards | undefined} undefined if there is nothing to keep
+ */
+export function keptCardsOf(lab, shown, hasStory = true) {
+  const { seenTables, columnChoice, computed, preferred = [], series } = shown;
   const tables = lab.status().branches.map(({ id }) => {
     const seen = seenTables.get(id);
     // The steps of a failure that edited code no longer has are no part of the run.
     if (!seen || seen.rows) return null;
     const { usual, covered = 0, added, showsMain, hasTimes, failure } = seen;
+    if (series?.branch === id && !canRecompute(series, seen, hasStory)) {
+      const frames = [...new Set(series.tables.map(({ frame }) => frame))];
+      return { frames, covered: Math.max(covered, frames.at(-1) ?? 0), added: [], showsMain: false, hasTimes };
+    }
     const spans = added.map(({ frame, since }) => ({ frame, since }));
-    return { frames: usual.map(({ frame }) => frame), covered, added: spans, showsMain, hasTimes, failure };
+    // Without a failure, the reader decides anew whether there are main tables.
+    const main = showsMain && failure === undefined ? {} : { showsMain, failure };
+    return { frames: usual.map(({ frame }) => frame), covered, added: spans, hasTimes, ...main };
   });
   /** @type {KeptCards['columns']} */
   const columns = [...columnChoice].map(([index, isOn]) => [lab.setup.columns[index]?.id ?? '', isOn]);
   if (!tables.some(Boolean) && columns.length + computed.length === 0) return undefined;
   return { tables, columns, computed, preferred, first: scrolledTo(shown, lab.status().frame) };
+}
+
+/**
+ * Whether a reader can find these tables again. Those of a replay follow the failure of another branch.
+ * @param {import('./table-series.js').Series} series @param {import('./table-series.js').Seen} seen @param {boolean} hasStory
+ */
+function canRecompute({ tables, explanation }, { failure }, hasStory) {
+  const isReplay = Boolean(explanation) && failure === undefined;
+  return !isReplay && (hasStory || !tables.some(({ written }) => written));
 }
 
 /** The first card in view, if the selected one is not in view. @param {Shown} shown @param {number} frame */
@@ -47,8 +67,10 @@ export function restoredCards(lab, { tables, columns, preferred, first }) {
     if (!kept) continue;
     const { frames, covered, added, showsMain, hasTimes, failure } = kept;
     const usual = frames.filter((frame) => frame <= last).map((frame, at) => ({ frame, since: frames[at - 1] ?? 0 }));
+    // Any other field of a stranger's link would pass for the engine's words.
+    const spans = [...new Map(added.map(({ frame, since }) => [frame, { frame, since }])).values()];
     const judged = Math.min(covered, last);
-    seenTables.set(id, { usual, extent: '', judged, covered: judged, added, showsMain, hasTimes, failure });
+    seenTables.set(id, { usual, extent: '', judged, covered: judged, added: spans, showsMain, hasTimes, failure });
   }
   /** @type {Shown['columnChoice']} */
   const columnChoice = new Map();

@@ -82,7 +82,11 @@ export function createReflection({ host, lab, playback, emit, speak, link, isExp
     // A tour or mission has a short address.
     // If the run is too long for a link, clear the fragment so that it does not point to another run.
     const fragment = host.dataset['address'] ?? (await link().catch(() => location.pathname + location.search));
-    if (!signal.aborted && !host.hidden && !playback.isPlaying()) history.replaceState(history.state, '', fragment);
+    if (signal.aborted || host.hidden || playback.isPlaying()) return;
+    const isNew = fragment !== location.hash;
+    history.replaceState(history.state, '', fragment);
+    // A page that stores the run finds it again by this address.
+    if (isNew) host.dispatchEvent(new CustomEvent('lab-address-written', { bubbles: true }));
   }
 
   /** Appends text to the next announcement. @param {string} more */

@@ -29,6 +29,9 @@ export function choiceFor(module) {
  */
 const added = new Map();
 
+/** The core takes one condition per line. @param {string} condition */
+const inOneLine = (condition) => condition.trim().replace(/\s+/g, ' ');
+
 /**
  * Adds the computed columns of earlier runs to a newly opened lab.
  * @param {Lab} lab
@@ -38,7 +41,7 @@ const added = new Map();
 export function restoreComputed(lab, wanted = added.get(lab.setup.module) ?? []) {
   /** @type {string[]} */
   let conditions = [];
-  for (const condition of wanted.slice(0, RESTORED_MAX)) {
+  for (const condition of wanted.slice(0, RESTORED_MAX).map(inOneLine).filter(Boolean)) {
     try {
       lab.compute([...conditions, condition]);
       conditions = [...conditions, condition];
@@ -56,7 +59,7 @@ export function restoreComputed(lab, wanted = added.get(lab.setup.module) ?? [])
  */
 export function addColumn(parts, condition) {
   const { computed } = parts.shown;
-  const words = condition.trim().replace(/\s+/g, ' ');
+  const words = inOneLine(condition);
   if (!computed.includes(words)) compute(parts, [...computed, words]);
 }
 

@@ -75,7 +75,13 @@ export function createStoryLinks({ runs, catalog, undo }) {
   }
 
   // It is “Start again” then. The changed story stays open, in the previous entry of the browser's history.
-  inRun.other.addEventListener('click', () => hasWork(runs.shown()) && undo.offer(() => history.back()));
+  inRun.other.addEventListener('click', () => {
+    if (!hasWork(runs.shown())) return;
+    undo.offer(() => history.back());
+    // Until it has paused, it has the story's address, to which a link would lead nowhere.
+    if (location.hash === inRun.other.getAttribute('href'))
+      history.replaceState(history.state, '', location.pathname + location.search);
+  });
   document.addEventListener('lab-framechange', ({ target }) => {
     const run = runs.shown();
     if (target === run.element && screenOf(run) === 'story') drawWays(run, catalog.listed);

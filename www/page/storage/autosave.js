@@ -37,7 +37,15 @@ import { showsTrace } from '../../element/scene.js';
 /** The save interval during playback, and the debounce delay while paused. The URL has been updated by then. */
 const WRITE_AFTER_MS = 1000;
 /** Events after which a run may need saving. */
-const CHANGES = ['lab-ready', 'lab-framechange', 'lab-pause', 'lab-branch', 'lab-ruleschange', 'lab-branch-edit'];
+const CHANGES = [
+  'lab-ready',
+  'lab-framechange',
+  'lab-pause',
+  'lab-branch',
+  'lab-ruleschange',
+  'lab-branch-edit',
+  'lab-address-written',
+];
 const FORGET_QUESTION =
   'Delete all runs, scripts, protocols and stories that are stored in this browser? Those that are open stay until you close their tab.';
 

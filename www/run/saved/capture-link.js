@@ -72,6 +72,11 @@ export function branchScript(lab) {
     .join('\n');
 }
 
+/** Whether a link has the tables that the script writes. The core leaves them out of a changed run. @param {JournalledLab} lab */
+export function hasStory(lab) {
+  return Boolean(lineOf(lab.setup.parsed, 'table') && lineOf(lab.parseScript(lab.script()), 'table'));
+}
+
 /** Throws if the script exceeds the limits for scripts. @param {JournalledLab} lab @param {string} script */
 function settingsOf(lab, script) {
   try {

@@ -136,7 +136,8 @@ export function renderOverTime(host, data, send) {
   }
   if (data.lastAction !== strip.data.lastAction)
     Object.assign(strip, { isAtEnd: true, revealed: '', opensAt: undefined });
-  if (data.current !== strip.data.current && !data.isAtLiveCard) strip.opensAt = undefined;
+  const hasMoved = strip.data.current >= 0 && data.current !== strip.data.current;
+  if (hasMoved && !data.isAtLiveCard) strip.opensAt = undefined;
   Object.assign(strip, { data, send });
   // Most steps of a running cluster change no table, and then nothing is measured or drawn.
   const drawn = JSON.stringify({ ...data, setup: null });
