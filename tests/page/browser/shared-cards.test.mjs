@@ -105,8 +105,9 @@ for (const [index, key] of ['watercraft', 'raft', 'itchain', 'pocket'].entries()
     );
     await reload(page);
     await assertSame(page, authors, 'after a reload');
+    await ask(page, ({ lab }) => void (window.reloaded = lab));
     await drop(page, text);
-    await until(page, ({ lab, paused }) => lab && paused);
+    await until(page, ({ lab }) => lab && lab !== window.reloaded);
     await assertSame(page, authors, 'in a saved run');
     await page.close();
     await assertSame(await open(PAGE + hash, LAPTOP), authors, 'in a link');
