@@ -27,6 +27,9 @@ struct Field {
     was: Option<String>,
     is_changed: bool,
     is_failed: bool,
+    /// In the column of roles, the role without its sign, or the status of a node that is down. HTML is read aloud, and
+    /// has this in place of the text.
+    role: Option<String>,
 }
 
 impl Table {
@@ -97,11 +100,13 @@ impl Field {
     fn of(node: &CardNode, index: usize, column: &CardColumn) -> Self {
         let Some(cell) = node.cells.get(index) else { return Self::default() };
         let is_lost = node.is_down() && cell.text.is_empty() && column.kind != "role";
+        let role = cell.values.first().or(node.is_down().then_some(&node.status));
         Self {
             text: cell.text.clone(),
             was: cell.was.clone().filter(|was| !was.is_empty() && !is_lost),
             is_changed: cell.is_changed && !is_lost,
             is_failed: cell.is_failed,
+            role: role.filter(|_| column.kind == "role").cloned(),
         }
     }
 
@@ -124,8 +129,9 @@ impl Field {
             (false, true) => " class=\"changed\"",
             (false, false) => "",
         };
-        let (sign, now) = (self.sign(), escape_html(self.now()));
-        match self.replaced() {
+        let (sign, now) = (self.sign(), escape_html(self.role.as_deref().unwrap_or(self.now())));
+        let is_role_sign = |sign: char| self.role.is_some() && !sign.is_alphanumeric();
+        match self.replaced().map(|was| was.trim_start_matches(is_role_sign)) {
             Some(was) => format!("<td{class}>{sign}<del>{}</del> → <b>{now}</b></td>", escape_html(was)),
             None => format!("<td{class}>{sign}{now}</td>"),
         }
