@@ -186,7 +186,8 @@ export class ConsensusLab extends withProperties(Base) {
     if (name === 'frame') {
       // Setting the same value again still seeks to that frame.
       const frame = readFrame(after);
-      if (frame !== null && this.#stage && !this.#isStale) void this.seek(frame);
+      // The run may be replaced meanwhile. Any other error is reported as an event.
+      if (frame !== null && this.#stage && !this.#isStale) this.seek(frame).catch(() => {});
     } else if (before === after) {
       return;
     } else if (/** @type {import('./element/shell/attributes.js').Attribute} */ (ATTRIBUTES[name]).changes === 'run') {

@@ -72,7 +72,8 @@ for (const { name, build, imported = 'consensus-lab' } of BUNDLERS) {
         return Promise.all([...names].map(async (name) => (await fetch(name)).text()));
       });
       assert.equal(texts.join().match(/[{,]"(script|text)":"/g)?.length, 1, 'one scenario is fetched');
-      assert.ok(!texts.join().includes('data:application/json'), 'no other stands in the code');
+      // source-map.js has a template for such a URL, which holds no data.
+      assert.ok(!/data:application\/json(?!;base64,\$\{)/.test(texts.join()), 'no other stands in the code');
     }
     assertCost(imported === 'consensus-lab' ? 'the same through' : 'everything', await fetched(page, '/tests/'));
   });
