@@ -27,7 +27,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
   const frame = first === 'over-time' && !lab.realTime ? lab.status().frame : undefined;
   const isExact = options.tab === null && tab === '' && !options.isFramed && first === 'over-time';
   // A stored run has its author's tables, and no other for the shown step.
-  const isPlacedAnew = (isPlaced || isLinked) && !cards?.tables[lab.status().branch];
+  const needsTableAtFrame = (isPlaced || isLinked) && !cards?.tables[lab.status().branch];
   return {
     isExact,
     tab: first,
@@ -42,7 +42,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     declared: own?.home ?? null,
     home: own?.isCluster ? own.home.cards : null,
     snapFrom: isPlaced || isLinked || isExact ? undefined : frame,
-    placedFrame: isPlacedAnew ? frame : undefined,
+    placedFrame: needsTableAtFrame ? frame : undefined,
     failure: undefined,
     isExplained: null,
     followed: null,

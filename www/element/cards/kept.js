@@ -24,7 +24,7 @@ export function keptCardsOf(lab, shown, hasStory = true) {
       return { frames, covered: Math.max(covered, frames.at(-1) ?? 0), added: [], showsMain: false, hasTimes };
     }
     const spans = added.map(({ frame, since }) => ({ frame, since }));
-    // Without a failure, the reader decides anew whether there are main tables.
+    // Without a failure, the reader decides again whether there are main tables.
     const main = showsMain && failure === undefined ? {} : { showsMain, failure };
     return { frames: usual.map(({ frame }) => frame), covered, added: spans, hasTimes, ...main };
   });
@@ -67,8 +67,9 @@ export function restoredCards(lab, { tables, columns, preferred, first }) {
     if (!kept) continue;
     const { frames, covered, added, showsMain, hasTimes, failure } = kept;
     const usual = frames.filter((frame) => frame <= last).map((frame, at) => ({ frame, since: frames[at - 1] ?? 0 }));
-    // Any other field of a stranger's link would pass for the engine's words.
-    const spans = [...new Map(added.map(({ frame, since }) => [frame, { frame, since }])).values()];
+    // One table for each frame. Any other field of a stranger's link would pass for the engine's words.
+    const spanByFrame = new Map(added.map(({ frame, since }) => [frame, { frame, since }]));
+    const spans = [...spanByFrame.values()];
     const judged = Math.min(covered, last);
     seenTables.set(id, { usual, extent: '', judged, covered: judged, added: spans, showsMain, hasTimes, failure });
   }

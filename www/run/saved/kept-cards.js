@@ -3,6 +3,8 @@
  * chosen. A replay alone would give other tables, because an action by hand gets its own, and a script's may not.
  */
 
+import { isIndex, isListOf } from './field-checks.js';
+
 /**
  * The tables of one branch.
  * @typedef {object} KeptTables
@@ -23,11 +25,7 @@
  */
 
 /** @param {unknown} value */
-const isIndex = (value) => Number.isSafeInteger(value) && /** @type {number} */ (value) >= 0;
-/** @param {unknown} value */
 const isText = (value) => typeof value === 'string';
-/** @param {unknown} value @param {(item: any, index: number) => boolean} isOne */
-const isListOf = (value, isOne) => Array.isArray(value) && value.every(isOne);
 
 /** @param {any} cards @returns {cards is KeptCards} */
 export function isKeptCards(cards) {

@@ -4,6 +4,7 @@
  * replayed, and fingerprints verify that the result is the same. docs/links.md specifies the format.
  */
 
+import { isIndex, isListOf } from './field-checks.js';
 import { isTrail } from './fingerprints.js';
 import { FRAMES_MAX } from './journal.js';
 import { crc32 } from '../../engine/crc32.js';
@@ -122,11 +123,6 @@ function isRecord(record) {
   );
 }
 
-/** @param {unknown} value @param {(item: any) => boolean} isOne */
-function isListOf(value, isOne) {
-  return Array.isArray(value) && value.every(isOne);
-}
-
 /** @param {any} branch */
 function isBranch(branch) {
   return (
@@ -146,11 +142,6 @@ function isAction(action) {
     action.do === 'strike' ||
     (action.do === 'act' && typeof action.line === 'string' && (action.timeMs === null || isIndex(action.timeMs)))
   );
-}
-
-/** @param {unknown} number */
-function isIndex(number) {
-  return Number.isSafeInteger(number) && /** @type {number} */ (number) >= 0;
 }
 
 /** @param {string} body */
