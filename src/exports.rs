@@ -8,7 +8,6 @@ pub mod wasm_plugin {
     consensus_lab_wasm::export_wasm!(registry);
     consensus_lab_wasm::export_explainer!(&registry());
     consensus_lab_wasm::export_session!(&registry());
-    consensus_lab_wasm::export_fault_session!(&registry());
 }
 
 #[cfg(all(feature = "plugin-core", not(any(feature = "plugin-host", feature = "runs"))))]
@@ -19,7 +18,7 @@ mod wasm_plugin_core {
 
     /// As in `export_wasm!`.
     #[wasm_bindgen(wasm_bindgen = consensus_lab_wasm::support::wasm_bindgen)]
-    pub fn protocols() -> Result<Array, JsValue> {
+    pub fn protocols() -> Array {
         protocols_of(&registry())
     }
 }
@@ -71,7 +70,7 @@ pub mod wasm_checker {
     use consensus_lab_wasm::support::*;
 
     consensus_lab_wasm::export_checker!(crate::protocol::registry());
-    consensus_lab_wasm::export_fault_session!(crate::protocol::registry());
+    consensus_lab_wasm::export_fault_search!(crate::protocol::registry());
 }
 
 #[cfg(any(feature = "check", feature = "explainer"))]

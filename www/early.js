@@ -3,8 +3,8 @@
  * core, so none is loaded for it. Errors are reported when the run is opened.
  */
 
-import { warmUp } from './engine/bus.js';
-import { loadCore } from './engine/cores.js';
+import { warmUp } from './lab/engine/bus.js';
+import { loadCore } from './lab/engine/cores.js';
 import { stepModule } from './runtime/step-module.js';
 
 /** The protocol of the home screen's first tab. */
@@ -13,7 +13,7 @@ const FIRST = 'raft';
 if (document.documentElement.hasAttribute('data-home')) {
   const key = location.hash.split('/')[1] ?? FIRST;
   const loadStep = async () => stepModule(key);
-  void Promise.allSettled([loadCore(`protocol ${key}`), loadStep(), import('./run/play/real-time.js')]);
+  void Promise.allSettled([loadCore(`protocol ${key}`), loadStep(), import('./lab/run/play/real-time.js')]);
 } else {
   warmUp();
 }

@@ -204,9 +204,9 @@ export function seconds(began_ms) {
 export async function command(body) {
   const major = Number(process.versions.node.split('.')[0]);
   try {
-    if (major < 20)
+    if (major < 26)
       throw new Stop(
-        `Node.js 20 or newer is needed; this is ${process.versions.node}. Get it from https://nodejs.org.`,
+        `Node.js 26 or newer is needed; this is ${process.versions.node}. Get it from https://nodejs.org.`,
       );
     process.exitCode = (await body()) ?? 0;
   } catch (error) {

@@ -128,8 +128,6 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, macos-15, windows-2025]
-        # The oldest supported version, and the current one.
-        node: [20, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     steps:
@@ -138,7 +136,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - uses: actions/setup-go@v6
         with:
           go-version: '1.26'

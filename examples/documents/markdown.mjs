@@ -1,12 +1,12 @@
 // `consensus-lab/markdown`: renders each fenced block of the language consensus-lab for remark, markdown-it and Astro.
 // markdown.d.ts documents the exports. Sites may have a copy of this file, so it imports only Node's own modules.
 
-import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { MessageChannel, Worker, receiveMessageOnPort } from 'node:worker_threads';
 
 /**
  * @typedef {object} Block
@@ -23,8 +23,33 @@ import { fileURLToPath } from 'node:url';
 /** @typedef {{type: string, info: string, content: string, map: number[] | null, children?: Token[] | null}} Token */
 
 const LANGUAGE = 'consensus-lab';
-/** A figure contains its plug-in, which can be a large wasm module. */
-const FIGURE_BYTES_MAX = 256 << 20;
+
+/**
+ * Markdown parsers are synchronous, and Node's pipes are not. So a thread talks to the program while the parser waits.
+ * Its source is a string, because site generators transform and bundle this file.
+ */
+const RELAY = `
+const { command: [program, ...args], cwd, port, isAnswered } = require('node:worker_threads').workerData;
+const answer = (message) => {
+  port.postMessage(message);
+  Atomics.store(isAnswered, 0, 1);
+  Atomics.notify(isAnswered, 0);
+};
+let errors = '';
+const note = (error) => (errors += error);
+process.on('uncaughtException', (error) => answer({ errors: errors + error }));
+const child = require('node:child_process').spawn(program, [...args, 'render', '--blocks', '--stream', '-'], { cwd });
+child.on('error', (error) => note('consensus-lab could not run in ' + cwd + ': ' + error));
+child.on('close', (status, signal) => answer({ errors: errors || 'consensus-lab has ended: ' + (signal ?? status) }));
+child.stdin.on('error', () => {});
+child.stderr.setEncoding('utf8').on('data', note);
+require('node:readline').createInterface({ input: child.stdout }).on('line', (reply) => answer({ reply }));
+port.on('message', (request) => child.stdin.write(request + '\\n'));
+`;
+
+/** @typedef {{reply: string} | {errors: string}} Answer - after errors, the program has ended */
+/** The running programs, by their project. @type {Map<string, (request: string) => Answer>} */
+const programs = new Map();
 
 /**
  * The command of this package, or else of the package nearest to a file, or else the program on PATH.
@@ -41,6 +66,58 @@ function findProgram(file) {
   } catch {
     return ['consensus-lab'];
   }
+}
+
+/**
+ * The nearest folder with a package.json, or else the file's own. A plug-in may import the files of its project.
+ * @param {string} file - an absolute path
+ */
+function projectOf(file) {
+  for (let folder = path.dirname(file); folder !== path.dirname(folder); folder = path.dirname(folder))
+    if (existsSync(path.join(folder, 'package.json'))) return folder;
+  return path.dirname(file);
+}
+
+/** It ends with this process, or after an error. @param {string} file @param {string} cwd */
+function startProgram(file, cwd) {
+  const { port1: port, port2 } = new MessageChannel();
+  const isAnswered = new Int32Array(new SharedArrayBuffer(4));
+  const workerData = { command: findProgram(file), cwd, port: port2, isAnswered };
+  new Worker(RELAY, { eval: true, execArgv: [], workerData, transferList: [port2] }).unref();
+  return (/** @type {string} */ request) => {
+    port.postMessage(request);
+    for (;;) {
+      Atomics.store(isAnswered, 0, 0);
+      const received = receiveMessageOnPort(port);
+      if (received) {
+        if ('errors' in received.message) port.close();
+        return /** @type {Answer} */ (received.message);
+      }
+      Atomics.wait(isAnswered, 0, 0);
+    }
+  };
+}
+
+/**
+ * Renders the blocks of a Markdown text, and prints the warnings.
+ * @param {string} text
+ * @param {string} name - of its file
+ * @returns {string}
+ */
+function renderBlocks(text, name) {
+  const file = path.resolve(name);
+  const project = projectOf(file);
+  const ask = programs.get(project) ?? startProgram(file, project);
+  programs.set(project, ask);
+  const answer = ask(JSON.stringify({ file, text }));
+  const named = (/** @type {string} */ messages) => messages.replace(/^-:/gm, () => `${name}:`).trim();
+  if ('errors' in answer) {
+    programs.delete(project);
+    throw new Error(named(answer.errors));
+  }
+  const reply = JSON.parse(answer.reply);
+  for (const warning of reply.warnings) console.warn(named(warning));
+  return reply.text;
 }
 
 /**
@@ -72,15 +149,7 @@ function draw(block, page) {
   const linesAbove = Math.max(line - 1, block.prose ? 1 : 0);
   const head = linesAbove > 0 ? above + '\n'.repeat(linesAbove - 1) : '';
   const input = `${head}~~~~~~${LANGUAGE} ${block.options}\n${block.script.trimEnd()}\n~~~~~~\n`;
-  const [program, ...args] = [...findProgram(file), 'render', '--blocks', '-'];
-  const cwd = path.dirname(file);
-  const done = spawnSync(program, args, { input, encoding: 'utf8', cwd, maxBuffer: FIGURE_BYTES_MAX });
-  const messages = (done.stderr ?? '').replace(/^-:/gm, () => `${file}:`).trim();
-  if (done.status !== 0) {
-    throw new Error(messages || `${file}:${line}: consensus-lab could not run in ${cwd}: ${done.error ?? done.signal}`);
-  }
-  if (messages) console.warn(messages);
-  return done.stdout.split('\n').slice(linesAbove).join('\n');
+  return renderBlocks(input, file).split('\n').slice(linesAbove).join('\n');
 }
 
 /**

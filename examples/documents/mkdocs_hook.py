@@ -4,83 +4,132 @@ Install the npm package consensus-lab beside mkdocs.yml, and write there:
 
     hooks:
       - node_modules/consensus-lab/adapters/mkdocs_hook.py
-
-A copy of this file outside the package renders figures too, but leaves loading the element to the site.
 """
 
 import logging
-import os
 import re
-import shutil
-import subprocess
+import uuid
+from collections.abc import Callable
+from difflib import SequenceMatcher
 from pathlib import Path
 
+from lab_program import PACKAGE, RenderError, assets, render
+from markdown import Markdown
+from markdown.extensions import Extension
+from markdown.preprocessors import Preprocessor
 from mkdocs.config.config_options import ExtraScriptValue
+from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.exceptions import PluginError
-from mkdocs.structure.files import File
+from mkdocs.structure.files import File, Files
+from mkdocs.structure.pages import Page
 from mkdocs.utils.meta import get_data
 
-PACKAGE = Path(__file__).resolve().parent.parent
-LAUNCHER = PACKAGE / "bin" / "consensus-lab.js"
-# What the element may load. sphinx_lab.py has the same list, because sites copy each file alone.
-ASSETS = ("*.js", "*.json", "*.css", "*.txt", "LICENSE-*",
-          "checker/*", "plugin*/*", "previews/**/*", "runtime/**/*", "wasm/**/*")
+MARKER = f"figure{uuid.uuid4().hex}"
+# Python-Markdown runs its preprocessors from the highest priority down: snippets are included at 32, whitespace is
+# normalised at 30, which would damage a stashed figure's placeholder, and other extensions take fences at 31 and 25.
+BEFORE_INCLUDES, AFTER_INCLUDES, AFTER_WHITESPACE = 100, 31.5, 29
+
+# The pages of this build so far.
+pages: list[Page] = []
 
 
-def assets():
-    """The element's files, relative to the package."""
-    found = (file for pattern in ASSETS for file in PACKAGE.glob(pattern))
-    unused = ("*.d.ts", "only-*.js", "consensus-lab.js", "package.json", "custom-elements.json")
-    return [file.relative_to(PACKAGE) for file in found if file.is_file() and not any(map(file.match, unused))]
+class Step(Preprocessor):
+    def __init__(self, change: Callable[[str], str]) -> None:
+        super().__init__()
+        self.change = change
+
+    def run(self, lines: list[str]) -> list[str]:
+        return self.change("\n".join(lines)).split("\n")
 
 
-def find_program(folder):
-    """The command of this package, or else the consensus-lab in the nearest node_modules or on PATH."""
-    node = shutil.which("node")
-    if node and LAUNCHER.exists():
-        return [node, str(LAUNCHER)]
-    start = Path(folder).resolve()
-    places = [str(place / "node_modules" / ".bin") for place in (start, *start.parents)]
-    program = shutil.which("consensus-lab", path=os.pathsep.join([*places, *os.get_exec_path()]))
-    if program is None:
-        raise PluginError("consensus-lab was not found: install Node.js, and the npm package in this project.")
-    return [program]
+class Figures:
+    """The figures of one text. The parser sees only placeholders, because it would change HTML inside a container."""
+
+    def __init__(self, md: Markdown, project: Path, docs: Path) -> None:
+        self.md = md
+        self.project = project
+        self.docs = docs
+        self.source = ""
+        self.figures: list[str] = []
+
+    def note_source(self, text: str) -> str:
+        self.source = text
+        return text
+
+    def file(self) -> Path:
+        """That of the text's page. Plug-ins convert pages again later, such as for the excerpts of a blog."""
+        found = (page for page in reversed(pages) if page.markdown and page.markdown in self.source)
+        page = next(found, pages[-1] if pages else None)
+        if page is None:
+            return self.docs / "index.md"
+        return Path(page.file.abs_src_path or self.docs / page.file.src_path)
+
+    def draw(self, text: str) -> str:
+        self.figures = []
+        if not re.search(r"(```|~~~).*consensus-lab", text):
+            return text
+        file = self.file()
+        # A generated page has no file.
+        source = file.read_text(encoding="utf-8-sig") if file.is_file() else text
+        # In place of the front matter, so that the lines that a message mentions are the file's.
+        padding = "\n" * (source.count("\n") - get_data(source)[0].count("\n"))
+
+        def place(line: int) -> str:
+            return f"{file}:{line_in(source, padding + text, line)}"
+
+        try:
+            rendered = render(self.project, file, padding + text, place, MARKER)
+        except RenderError as error:
+            raise PluginError(str(error)) from None
+        for warning in rendered.warnings:
+            logging.getLogger("mkdocs.hooks.consensus-lab").warning("%s", warning)
+        self.figures = rendered.figures
+        return rendered.text[len(padding):]
+
+    def stash(self, text: str) -> str:
+        figures = iter(self.figures)
+        return re.sub(MARKER, lambda _: self.md.htmlStash.store(next(figures)), text)
 
 
-def on_config(config):
-    if LAUNCHER.exists():
-        script = ExtraScriptValue("assets/consensus-lab/element.js")
-        script.type = "module"
-        config.extra_javascript.append(script)
-        # First, so that the site's own style sheets override it.
-        config.extra_css.insert(0, "assets/consensus-lab/embed.css")
+def line_in(source: str, text: str, line: int) -> str:
+    """The line of a page's source that has become a line of its text, in which other files are included."""
+    parts = SequenceMatcher(None, source.split("\n"), text.split("\n"), autojunk=False).get_opcodes()
+    for kind, in_source, _, start, end in parts:
+        if start < line <= end:
+            return str(in_source + line - start) if kind == "equal" else f"{in_source + 1} (included)"
+    return str(line)
 
 
-def on_files(files, config):
-    if LAUNCHER.exists():
-        for file in assets():
-            address = f"assets/consensus-lab/{file.as_posix()}"
-            files.append(File.generated(config, address, abs_src_path=str(PACKAGE / file)))
+class LabExtension(Extension):
+    def __init__(self, project: Path, docs: Path) -> None:
+        super().__init__()
+        self.project = project
+        self.docs = docs
+
+    def extendMarkdown(self, md: Markdown) -> None:
+        figures = Figures(md, self.project, self.docs)
+        md.preprocessors.register(Step(figures.note_source), "consensus-lab-source", BEFORE_INCLUDES)
+        md.preprocessors.register(Step(figures.draw), "consensus-lab-draw", AFTER_INCLUDES)
+        md.preprocessors.register(Step(figures.stash), "consensus-lab-stash", AFTER_WHITESPACE)
 
 
-def front_matter_lines(file):
-    """How many lines MkDocs has removed from the start of a page. A generated page has no file."""
-    source = file.read_text(encoding="utf-8-sig") if file.is_file() else ""
-    return source.count("\n") - get_data(source)[0].count("\n")
+def on_config(config: MkDocsConfig) -> None:
+    pages.clear()
+    project = Path(config.config_file_path).resolve().parent
+    config.markdown_extensions.append(LabExtension(project, Path(config.docs_dir)))
+    script = ExtraScriptValue("assets/consensus-lab/element.js")
+    script.type = "module"
+    config.extra_javascript.append(script)
+    # First, so that the site's own style sheets override it.
+    config.extra_css.insert(0, "assets/consensus-lab/embed.css")
 
 
-def on_page_markdown(markdown, page, config, **_):
-    if not re.search(r"(```|~~~).*consensus-lab", markdown):
-        return markdown
-    file = Path(page.file.abs_src_path or Path(config.docs_dir, page.file.src_path))
-    folder = file.parent if file.parent.is_dir() else config.docs_dir
-    # With these, the line numbers in the command's messages are the file's.
-    padding = "\n" * front_matter_lines(file)
-    command = [*find_program(folder), "render", "--blocks", "-"]
-    done = subprocess.run(command, input=padding + markdown, capture_output=True, encoding="utf-8", cwd=folder)
-    messages = re.sub(r"(?m)^-:", lambda _: f"{file}:", done.stderr).strip()
-    if done.returncode != 0:
-        raise PluginError(messages)
-    for warning in messages.splitlines():
-        logging.getLogger("mkdocs.hooks.consensus-lab").warning("%s", warning)
-    return done.stdout[len(padding):]
+def on_files(files: Files, config: MkDocsConfig) -> None:
+    for file in assets():
+        address = f"assets/consensus-lab/{file.as_posix()}"
+        files.append(File.generated(config, address, abs_src_path=str(PACKAGE / file)))
+
+
+def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
+    pages.append(page)
+    return markdown

@@ -167,7 +167,7 @@ impl Shared<'_> {
     fn expand_next(&self, tables: &Tables, ahead: usize) -> bool {
         let end = self.chunks.len().min(self.progress.resolved.load(SeqCst) + ahead);
         let claim = |index| (index < end).then_some(index + 1);
-        let Ok(index) = self.progress.claimed.fetch_update(SeqCst, SeqCst, claim) else { return false };
+        let Ok(index) = self.progress.claimed.try_update(SeqCst, SeqCst, claim) else { return false };
         // If this thread was held up, the calling one has expanded the chunk, and `fill` does nothing.
         self.slot(index).fill(tables, self.level, self.chunks[index]);
         true

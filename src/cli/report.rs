@@ -179,8 +179,13 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str, is_stored: bool
 
 /// Prints a warning about a script that starts after line `offset` of the file `name`, on standard error.
 pub fn print_warning(name: &str, offset: usize, warning: Diagnostic) {
+    crate::output::print_error(&placed_warning(name, offset, warning));
+}
+
+/// The line that [`print_warning`] prints.
+pub fn placed_warning(name: &str, offset: usize, warning: Diagnostic) -> String {
     let line = offset + warning.line.unwrap_or_default() as usize;
-    crate::output::print_error(&format!("{name}:{line}: warning: {}", Diagnostic { line: None, ..warning }));
+    format!("{name}:{line}: warning: {}", Diagnostic { line: None, ..warning })
 }
 
 /// An explanation plays the run again, so it is only sought where there is a failure.

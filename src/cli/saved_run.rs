@@ -5,8 +5,9 @@ use consensus_lab_api::view::count_of;
 use serde::{Deserialize, Serialize};
 
 use consensus_lab_api::node::write_duration_ms;
-use consensus_lab_engine::lab::stored::{DEEDS, restore_script_with, restore_words, view_fingerprints};
-use consensus_lab_engine::lab::{Diagnostic, Job, Lab, Limits, Progress, VERSION};
+use consensus_lab_engine::lab::saved::{self, BranchDifference, Replay, ReplayStep, SavedAction};
+use consensus_lab_engine::lab::stored::{DEEDS, restore_script_with, restore_words};
+use consensus_lab_engine::lab::{Diagnostic, Lab, Limits, Progress, VERSION};
 use consensus_lab_engine::scenario::is_table_line;
 use consensus_lab_trace::{FileKind, SAVED_RUN_MAGIC};
 
@@ -23,18 +24,10 @@ pub struct SavedRun {
     seed: String,
     /// Absent in format 1.
     settings: Option<String>,
-    #[serde(default)]
-    actions: Vec<Action>,
+    #[serde(flatten)]
+    run: saved::SavedRun,
     /// The name of `actions` in the oldest saved runs.
-    deeds: Option<Vec<Action>>,
-    branches: Vec<SavedBranch>,
-    branch: usize,
-    frame: usize,
-    /// The columns that the fingerprints cover. Absent in format 1, whose fingerprint cannot be verified.
-    columns: Option<Vec<String>>,
-    fingerprint: String,
-    #[serde(default)]
-    removed: Vec<usize>,
+    deeds: Option<Vec<SavedAction>>,
     /// From format 3 on, for a user's own protocol.
     plugin: Option<SavedPlugin>,
 }
@@ -42,27 +35,6 @@ pub struct SavedRun {
 #[derive(Deserialize)]
 struct SavedPlugin {
     name: String,
-}
-
-#[derive(Deserialize)]
-#[serde(tag = "do", rename_all = "lowercase", rename_all_fields = "camelCase")]
-enum Action {
-    Act { branch: usize, frame: usize, frames: usize, line: String, time_ms: Option<u64> },
-    Strike { branch: usize, frame: usize, frames: usize },
-    Rename { branch: usize, name: String },
-}
-
-#[derive(Deserialize)]
-struct SavedBranch {
-    frames: usize,
-    trail: Option<Trail>,
-}
-
-/// The low byte of the fingerprint of every `step`-th frame and of the last one.
-#[derive(Deserialize)]
-struct Trail {
-    step: usize,
-    hex: String,
 }
 
 /// A saved run, replayed.
@@ -169,10 +141,10 @@ fn parse_rest(rest: &str) -> Result<SavedRun, String> {
     }
     let mut run: SavedRun = serde_json::from_str(body).map_err(|error| format!("it is malformed: {error}"))?;
     if let Some(deeds) = run.deeds.take() {
-        run.actions = deeds;
+        run.run.actions = deeds;
         run.settings = Some(DEEDS.to_owned());
     }
-    let frames = run.branches.iter().fold(0, |sum: usize, branch| sum.saturating_add(branch.frames));
+    let frames = run.run.frames();
     if frames > FRAMES_MAX {
         return Err(format!("it has {frames} frames, and the limit is {FRAMES_MAX}"));
     }
@@ -197,39 +169,20 @@ impl SavedRun {
         let restored =
             restore_script_with(&cx.registry, &self.script, self.settings.as_deref(), self.seed.parse().ok())?;
         let mut warnings = restored.warnings;
-        let mut differs = false;
-        let mut is_unverified = false;
         let mut lab = cx.open(&restored.script, Some(&self.seed))?;
         let lab = lab.as_mut();
-        for (done, action) in self.actions.iter().enumerate() {
-            if let Err(error) = self.repeat(lab, action) {
-                let left = self.actions.len() - done;
-                let all = self.actions.len();
-                warnings.push(format!("The last {left} of its {all} actions could not be repeated. {error}"));
-                differs = true;
-                break;
-            }
+        let mut replay = Replay::new(self.run.clone());
+        while replay.advance(lab)? != ReplayStep::Done {}
+        let saved::Replayed { lines, obstacle, differences, .. } = replay.replayed();
+        if let Some(why) = obstacle {
+            let all = self.run.actions.len();
+            warnings.push(format!("The last {} of its {all} actions could not be repeated. {why}", all - lines.len()));
         }
-        let count = lab.status().branches.len();
-        for (id, branch) in self.branches.iter().enumerate().take(count) {
-            run_to(lab, id, branch.frames)?;
-        }
-        for (id, branch) in self.branches.iter().enumerate().take(count).filter(|(id, _)| !self.removed.contains(id)) {
-            match self.first_difference(lab, id, branch) {
-                Ok(None) => {}
-                Ok(Some(range)) => {
-                    differs = true;
-                    warnings.push(self.describe_difference(id, range));
-                }
-                Err(error) => {
-                    is_unverified = true;
-                    warnings.push(format!("Branch {id} cannot be compared with the saved one. {error}"));
-                }
-            }
-        }
-        lab.seek(self.frame, Some(if self.branch < count { self.branch } else { 0 }))?;
+        warnings.extend(differences.iter().map(|difference| self.describe(difference)));
+        let differs = obstacle.is_some() || differences.iter().any(|it| it.error.is_none());
+        let is_unverified = differences.iter().any(|it| it.error.is_some());
         let status = lab.status();
-        let branches = status.branches.into_iter().filter(|branch| !self.removed.contains(&branch.id));
+        let branches = status.branches.into_iter().filter(|branch| !self.run.removed.contains(&branch.id));
         let summary = Summary {
             differs,
             is_unverified,
@@ -241,61 +194,10 @@ impl SavedRun {
         Ok(Replayed { script: script_to_the_end(cx, lab)?, summary, warnings })
     }
 
-    fn repeat(&self, lab: &mut dyn Lab, action: &Action) -> Result<(), Diagnostic> {
-        let (branch, frame, frames) = match action {
-            Action::Rename { branch, name } => return lab.rename(*branch, name),
-            Action::Act { branch, frame, frames, .. } | Action::Strike { branch, frame, frames } => {
-                (*branch, *frame, *frames)
-            }
-        };
-        // No action lies past the saved end of its branch, so the replay stays within `FRAMES_MAX`.
-        run_to(lab, branch, frames.min(self.branches.get(branch).map_or(0, |saved| saved.frames)))?;
-        lab.seek(frame, Some(branch))?;
-        let status = lab.status();
-        if (status.frame, status.frames) != (frame, frames) {
-            return Err(Diagnostic::plain(format!("The run does not reach frame {frame} as it did.")));
+    fn describe(&self, BranchDifference { branch, first, last, error }: &BranchDifference) -> String {
+        if let Some(error) = error {
+            return format!("Branch {branch} cannot be compared with the saved one. {error}");
         }
-        if let Action::Act { line, time_ms, .. } = action {
-            lab.enqueue(&lab.restore_action(line), *time_ms)?;
-            return run(lab, Limits { until_ms: 0, events_max: 0 });
-        }
-        lab.complete(Job::ReplayWithout { frame }).map(drop)
-    }
-
-    /// The first and the last frame at which the first difference in a branch can lie.
-    fn first_difference(
-        &self,
-        lab: &mut dyn Lab,
-        id: usize,
-        saved: &SavedBranch,
-    ) -> Result<Option<(usize, usize)>, Diagnostic> {
-        let reached = lab.status().branches[id].frames;
-        // Each check is a frame, a mask, and the bits that its fingerprint had under the mask.
-        let mut checks: Vec<(usize, u32, u32)> = Vec::new();
-        if let Some(Trail { step, hex }) = &saved.trail {
-            let bytes = hex.as_bytes().chunks(2).map(|pair| u32::from_str_radix(str::from_utf8(pair).ok()?, 16).ok());
-            for (index, byte) in bytes.enumerate().take(saved.frames) {
-                let byte = byte.ok_or_else(|| Diagnostic::plain("Its fingerprints are malformed."))?;
-                checks.push((step.saturating_mul(index + 1).min(saved.frames), 0xff, byte));
-            }
-        }
-        if let (true, Ok(bits)) = (id == self.branch, u32::from_str_radix(&self.fingerprint, 16)) {
-            checks.insert(checks.partition_point(|check| check.0 < self.frame), (self.frame, u32::MAX, bits));
-        }
-        checks.retain(|check| check.0 <= reached && self.columns.is_some());
-        let columns: Vec<&str> = self.columns.iter().flatten().map(String::as_str).collect();
-        let frames: Vec<usize> = checks.iter().map(|check| check.0).collect();
-        let mut first = 1;
-        for ((frame, mask, bits), found) in checks.into_iter().zip(view_fingerprints(lab, id, &columns, &frames)?) {
-            if found & mask != bits {
-                return Ok(Some((first.min(frame), frame)));
-            }
-            first = frame + 1;
-        }
-        Ok((reached < saved.frames).then_some((first, reached + 1)))
-    }
-
-    fn describe_difference(&self, branch: usize, (first, last): (usize, usize)) -> String {
         let from = if first == last { format!("frame {first}") } else { format!("a frame between {first} and {last}") };
         let version = self.version.replace(char::is_control, " ");
         format!(
@@ -307,13 +209,6 @@ impl SavedRun {
 fn run(lab: &mut dyn Lab, limits: Limits) -> Result<(), Diagnostic> {
     while lab.run(limits)? == Progress::Behind {}
     Ok(())
-}
-
-/// Runs a branch until it has this many frames or nothing is left to happen.
-fn run_to(lab: &mut dyn Lab, branch: usize, frames: usize) -> Result<(), Diagnostic> {
-    lab.seek(0, Some(branch))?;
-    let events_max = frames.saturating_sub(lab.status().frames);
-    run(lab, Limits { until_ms: u64::MAX, events_max })
 }
 
 /// The shown branch as a script that runs to the scenario's end or to the branch's, whichever is later.

@@ -55,14 +55,16 @@ export class Exit extends Error {
   }
 }
 
+/** @typedef {{path: Buffer, names: Buffer[]}} Directory */
+
 /** Each snake_case method is the WASI call of that name. It throws a system error or succeeds. */
 export class WasiHost {
   #args;
   #environment;
   #memory = new WebAssembly.Memory({ initial: 0 });
   /**
-   * By WASI descriptor: Node's descriptor of a file, or a directory's entries.
-   * @type {Map<number, number | Buffer[]>}
+   * By WASI descriptor: Node's descriptor of a file, or a directory with its entries.
+   * @type {Map<number, number | Directory>}
    */
   #open = new Map([0, 1, 2].map((fd) => [fd, fd]));
   #nextFd = ROOT_FD + 1;
@@ -160,7 +162,7 @@ export class WasiHost {
    * @param {number} fd @param {number} out
    */
   fd_fdstat_get(fd, out) {
-    const isDirectory = fd === ROOT_FD || Array.isArray(this.#entry(fd));
+    const isDirectory = fd === ROOT_FD || typeof this.#entry(fd) !== 'number';
     const fdstat = this.#bytes(out, 24).fill(0);
     fdstat.writeUInt8(isDirectory ? FILETYPE.directory : FILETYPE.unknown, 0);
     fdstat.writeBigUInt64LE(RIGHTS.all, 8);
@@ -173,28 +175,28 @@ export class WasiHost {
   }
 
   /**
-   * @param {number} _root @param {number} _lookup @param {number} path @param {number} length @param {number} oflags
+   * @param {number} base @param {number} _lookup @param {number} path @param {number} length @param {number} oflags
    * @param {bigint} rights @param {bigint} _inherited @param {number} fdflags @param {number} fdOut
    */
-  path_open(_root, _lookup, path, length, oflags, rights, _inherited, fdflags, fdOut) {
-    const name = this.#path(path, length);
+  path_open(base, _lookup, path, length, oflags, rights, _inherited, fdflags, fdOut) {
+    const name = this.#path(base, path, length);
     const entry =
       oflags & OFLAGS.directory
-        ? fs.readdirSync(name, { encoding: 'buffer' })
+        ? { path: name, names: fs.readdirSync(name, { encoding: 'buffer' }) }
         : fs.openSync(name, openFlags(oflags, rights, fdflags));
     this.#open.set(this.#nextFd, entry);
     this.#writeU32(fdOut, this.#nextFd++);
   }
 
-  /** @param {number} _root @param {number} path @param {number} length */
-  path_create_directory(_root, path, length) {
-    fs.mkdirSync(this.#path(path, length));
+  /** @param {number} base @param {number} path @param {number} length */
+  path_create_directory(base, path, length) {
+    fs.mkdirSync(this.#path(base, path, length));
   }
 
-  /** @param {number} _root @param {number} lookup @param {number} path @param {number} length @param {number} out */
-  path_filestat_get(_root, lookup, path, length, out) {
+  /** @param {number} base @param {number} lookup @param {number} path @param {number} length @param {number} out */
+  path_filestat_get(base, lookup, path, length, out) {
     const stat = lookup & LOOKUP_FOLLOW ? fs.statSync : fs.lstatSync;
-    this.#writeStats(stat(this.#path(path, length)), out);
+    this.#writeStats(stat(this.#path(base, path, length)), out);
   }
 
   /** @param {number} fd @param {number} out */
@@ -225,8 +227,7 @@ export class WasiHost {
    * @param {number} fd @param {number} out @param {number} length @param {bigint} cookie @param {number} sizeOut
    */
   fd_readdir(fd, out, length, cookie, sizeOut) {
-    const names = this.#entry(fd);
-    if (!Array.isArray(names)) throw systemError('ENOTDIR');
+    const { names } = this.#directory(fd);
     const buffer = this.#bytes(out, length);
     let [size, next] = [0, cookie];
     for (const name of names.slice(Number(cookie))) {
@@ -246,7 +247,7 @@ export class WasiHost {
   fd_close(fd) {
     const entry = this.#entry(fd);
     this.#open.delete(fd);
-    if (!Array.isArray(entry)) fs.closeSync(entry);
+    if (typeof entry === 'number') fs.closeSync(entry);
   }
 
   /** @param {number} fd */
@@ -259,15 +260,24 @@ export class WasiHost {
   /** @param {number} fd */
   #file(fd) {
     const entry = this.#entry(fd);
-    if (Array.isArray(entry)) throw systemError('EISDIR');
+    if (typeof entry !== 'number') throw systemError('EISDIR');
+    return entry;
+  }
+
+  /** @param {number} fd */
+  #directory(fd) {
+    const entry = this.#entry(fd);
+    if (typeof entry === 'number') throw systemError('ENOTDIR');
     return entry;
   }
 
   /**
    * The path as the program named it, before the C library made it relative to `/`.
+   * @param {number} base - `/`, or a directory that is being listed
    * @param {number} at @param {number} length
    */
-  #path(at, length) {
+  #path(base, at, length) {
+    if (base !== ROOT_FD) return Buffer.concat([this.#directory(base).path, Buffer.from('/'), this.#bytes(at, length)]);
     // Latin-1 keeps the bytes of names that are not UTF-8.
     const path = this.#bytes(at, length).toString('latin1');
     if (path === CWD) return Buffer.from('.');

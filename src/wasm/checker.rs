@@ -1,8 +1,8 @@
 //! Bindings for the model checker. It is a separate wasm module, loaded only when a search starts.
 //!
-//! It takes an `Asked` object (see `www/engine/messages.js`) and returns `Known` objects. Bad input throws an object
-//! with the fields of `Diagnostic`. ITF export and the chains of failures live here too, because viewing a run does not
-//! need them.
+//! It takes an `Asked` object (see `www/lab/engine/messages.js`) and returns `Known` objects. Bad input throws an
+//! object with the fields of `Diagnostic`. ITF export and the chains of failures live here too, because viewing a run
+//! does not need them.
 
 /// Exports `Checker` and `toItf`.
 #[doc(hidden)]
@@ -70,8 +70,8 @@ macro_rules! export_checker {
 
             /// What this lane has done so far, for `mergeLane`.
             #[wasm_bindgen(js_name = laneReport)]
-            pub fn lane_report(&self) -> Result<JsValue, JsValue> {
-                if let Work::Search(it) = &self.0 { shown(&it.preset.search.lane_report()) } else { Ok(JsValue::NULL) }
+            pub fn lane_report(&self) -> JsValue {
+                if let Work::Search(it) = &self.0 { shown(&it.preset.search.lane_report()) } else { JsValue::NULL }
             }
 
             /// Takes a lane's latest report.
@@ -86,19 +86,19 @@ macro_rules! export_checker {
             /// The results so far: a `SearchStatus` with its `summary`, `report` and `conclusion`, a `AlternativeList`
             /// with its
             /// `requests`, or a `KnowledgeTable`.
-            pub fn known(&self) -> Result<JsValue, JsValue> {
+            pub fn known(&self) -> JsValue {
                 match &self.0 {
                     Work::Search(it) => {
-                        let (object, report) = (shown(&it.preset.search.known())?, it.preset.search.report());
-                        Reflect::set(&object, &"summary".into(), &report.summary.as_str().into())?;
-                        Reflect::set(&object, &"report".into(), &shown(&report)?)?;
-                        Reflect::set(&object, &"conclusion".into(), &shown(&it.conclusion())?)?;
-                        Ok(object)
+                        let (object, report) = (shown(&it.preset.search.known()), it.preset.search.report());
+                        set_field(&object, "summary", report.summary.as_str().into());
+                        set_field(&object, "report", shown(&report));
+                        set_field(&object, "conclusion", shown(&it.conclusion()));
+                        object
                     }
                     Work::Alternatives(it) => {
-                        let object = shown(&it.known())?;
-                        Reflect::set(&object, &"requests".into(), &shown(&it.requests())?)?;
-                        Ok(object)
+                        let object = shown(&it.known());
+                        set_field(&object, "requests", shown(&it.requests()));
+                        object
                     }
                     Work::Knowledge(it) => shown(it.known()),
                 }
@@ -153,7 +153,7 @@ macro_rules! export_explainer {
                         return Ok(JsValue::UNDEFINED);
                     }
                 }
-                explained(&mut self.work, slice_ms)
+                Ok(explained(&mut self.work, slice_ms))
             }
         }
     };

@@ -1,5 +1,5 @@
-//! Bindings for the script editor: diagnostics and completion, with the types of `www/engine/messages.js`. This is a
-//! separate wasm module with the vocabulary of all protocols, so pages that only show runs never load it.
+//! Bindings for the script editor: diagnostics and completion, with the types of `www/lab/engine/messages.js`. This is
+//! a separate wasm module with the vocabulary of all protocols, so pages that only show runs never load it.
 
 /// Exports `diagnose` and `complete`.
 #[doc(hidden)]
@@ -17,7 +17,7 @@ macro_rules! export_editor {
 
         /// The completions at the 1-based `line` and `column`.
         #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
-        pub fn complete(script: &str, line: u32, column: u32) -> Result<JsValue, JsValue> {
+        pub fn complete(script: &str, line: u32, column: u32) -> JsValue {
             install_panic_hook();
             shown(&lab::complete_with($registry, script, line, column))
         }

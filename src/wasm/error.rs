@@ -2,11 +2,11 @@
 
 use consensus_lab_engine::lab::Diagnostic;
 use consensus_lab_engine::scenario::syntax::unknown_protocol_at;
-use js_sys::{Array, Reflect};
-use serde::Serialize;
+use js_sys::Array;
 use wasm_bindgen::prelude::*;
 
 use crate::Registry;
+use crate::object::{set_field, shown};
 
 /// An error of the kind `input`: an argument that is neither a script nor an action.
 pub fn diagnostic(error: &Diagnostic) -> JsValue {
@@ -28,11 +28,9 @@ pub fn script_error(registry: &Registry, script: &str, error: &Diagnostic) -> Js
 }
 
 fn with_fields(error: &Diagnostic, fields: &[(&str, JsValue)]) -> JsValue {
-    let serializer = serde_wasm_bindgen::Serializer::json_compatible();
-    let Ok(object) = error.serialize(&serializer) else { return JsValue::from_str(&error.message) };
+    let object = shown(error);
     for (name, value) in fields {
-        // Setting a field of a plain object cannot fail.
-        let _ = Reflect::set(&object, &JsValue::from_str(name), value);
+        set_field(&object, name, value.clone());
     }
     object
 }

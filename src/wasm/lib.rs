@@ -1,5 +1,5 @@
 //! The JavaScript bindings: the only Rust code that knows about the page. The types that cross the wasm boundary are
-//! described in `www/engine/messages.js`.
+//! described in `www/lab/engine/messages.js`.
 //!
 //! The exported classes are defined by macros, because they must be bound to the registry of the crate that is built as
 //! the wasm module, and wasm-bindgen exports no generic items. A global registry would avoid the macros, but it would
@@ -7,11 +7,13 @@
 
 #![cfg(all(target_arch = "wasm32", target_os = "unknown"))]
 
-mod card;
 mod checker;
 mod editor;
 mod error;
+mod exports;
+mod fields;
 pub mod figure;
+mod json;
 mod node;
 mod object;
 mod plugin;
@@ -23,20 +25,19 @@ pub mod step;
 #[doc(hidden)]
 pub mod support {
     pub use consensus_lab_engine::session::{self, Session};
-    pub use std::task::Poll;
 
     pub use consensus_lab_engine::lab::checker::{Alternatives, KnowledgeSearch, Search, search_knowledge_with};
-    pub use consensus_lab_engine::lab::slice::Slice;
-    pub use consensus_lab_engine::lab::{self, Diagnostic, Found, Job, Lab, Limits, Progress};
+    pub use consensus_lab_engine::lab::{self, Diagnostic, Lab, Limits, Progress};
     pub use consensus_lab_engine::scenario;
     pub use js_sys::{self, Array, Reflect, Uint8Array};
     pub use serde_wasm_bindgen;
     pub use wasm_bindgen::{self, prelude::*};
     pub use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-    pub use crate::card::card_plan;
+    pub use crate::fields::script_edit;
     pub use crate::figure;
     pub use crate::object::*;
+    pub use crate::run::Run;
 }
 
 /// Exports everything that `<consensus-lab core="…">` needs to run, edit and check the protocols of a registry.
@@ -53,11 +54,12 @@ macro_rules! export_wasm {
             $crate::export_core!(&registry(), lab::open_script, true);
             $crate::export_node!(&registry());
             $crate::export_checker!(&registry());
+            $crate::export_fault_search!(&registry());
             $crate::export_editor!(&registry());
 
             /// `{key, title, summary, transport}` of each protocol over each of its transports.
             #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
-            pub fn protocols() -> Result<Array, JsValue> {
+            pub fn protocols() -> Array {
                 protocols_of(&registry())
             }
         }

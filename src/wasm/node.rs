@@ -36,10 +36,10 @@ macro_rules! export_node {
                         let bytes = Uint8Array::from(&answer[..]);
                         let transfer = Array::of1(&bytes.buffer());
                         let ticket = Reflect::get(&batch, &"ticket".into())?;
-                        let answer = object([("type", "answer".into()), ("ticket", ticket), ("bytes", bytes.into())])?;
+                        let answer = object([("type", "answer".into()), ("ticket", ticket), ("bytes", bytes.into())]);
                         page.post_message_with_transfer(&answer, &transfer)
                     }
-                    Err(message) => page.post_message(&object([("type", "failed".into()), ("message", message)])?),
+                    Err(message) => page.post_message(&object([("type", "failed".into()), ("message", message)])),
                 }
             }
         }

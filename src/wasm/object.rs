@@ -1,21 +1,25 @@
 //! Conversions between Rust and JavaScript values, the clock, and the panic hook.
 
-use consensus_lab_engine::lab::Explainer;
 use std::panic;
 use std::sync::Once;
 
-use consensus_lab_engine::lab::{Diagnostic, Unit, WorkerCommand};
-use js_sys::{JsString, Object, Reflect, Uint8Array};
+use consensus_lab_engine::lab::{Diagnostic, Explainer};
+use js_sys::{JSON, JsString, Object, Reflect};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use web_sys::console;
 
 pub use crate::error::{action_error, diagnostic, script_error};
+use crate::json::to_json;
 
 /// Serializes a value to a plain JavaScript object.
-pub fn shown<T: Serialize>(value: &T) -> Result<JsValue, JsValue> {
-    let serializer = serde_wasm_bindgen::Serializer::json_compatible();
-    value.serialize(&serializer).map_err(|error| diagnostic(&Diagnostic::plain(error.to_string())))
+pub fn shown<T: Serialize>(value: &T) -> JsValue {
+    parsed(to_json(value))
+}
+
+#[inline(never)]
+fn parsed(json: String) -> JsValue {
+    JSON::parse(&json).expect("the serializer writes valid JSON")
 }
 
 /// Installs a hook that logs a panic to the console and throws it as an `Error` with its message. Otherwise the caller
@@ -56,44 +60,23 @@ pub fn position(number: f64) -> usize {
     usize::try_from(whole(number)).unwrap_or(usize::MAX)
 }
 
-pub fn unit_of(unit: &str) -> Unit {
-    if unit == "key" { Unit::Key } else { Unit::All }
-}
-
-pub fn command(command: WorkerCommand) -> Result<JsValue, JsValue> {
-    match command {
-        WorkerCommand::Post { node, ticket, bytes } => object([
-            ("kind", "post".into()),
-            ("node", node.0.into()),
-            ("ticket", ticket.into()),
-            ("bytes", Uint8Array::from(&bytes[..]).into()),
-        ]),
-        WorkerCommand::Stop { node } => object([("kind", "stop".into()), ("node", node.0.into())]),
-    }
-}
-
 /// An object with these fields.
-pub fn object<const N: usize>(fields: [(&str, JsValue); N]) -> Result<JsValue, JsValue> {
-    let object = Object::new();
+pub fn object<const N: usize>(fields: [(&str, JsValue); N]) -> JsValue {
+    let object = Object::new().into();
     for (name, value) in fields {
-        Reflect::set(&object, &name.into(), &value)?;
+        set_field(&object, name, value);
     }
-    Ok(object.into())
+    object
 }
 
-/// An object with one more field.
-pub fn with_field(object: JsValue, name: &str, value: JsValue) -> Result<JsValue, JsValue> {
-    Reflect::set(&object, &name.into(), &value)?;
-    Ok(object)
-}
-
-/// The first object, with the fields of the second too.
-pub fn merged(object: JsValue, other: JsValue) -> JsValue {
-    Object::assign(object.unchecked_ref::<Object>(), other.unchecked_ref::<Object>()).into()
+/// Adds a field to a plain object.
+pub fn set_field(object: &JsValue, name: &str, value: JsValue) {
+    // Only a frozen object or a proxy can refuse.
+    _ = Reflect::set(object, &name.into(), &value);
 }
 
 /// Lists a registry for a page, which has no list of the protocols of a module that it loads by URL.
-pub fn protocols_of(registry: &crate::Registry) -> Result<js_sys::Array, JsValue> {
+pub fn protocols_of(registry: &crate::Registry) -> js_sys::Array {
     let entries = registry.summaries().into_iter().map(|summary| {
         object([
             ("key", summary.module.protocol.into()),
@@ -111,7 +94,7 @@ pub fn only_traces() -> JsValue {
 }
 
 /// Works on an explanation for about `slice_ms`: `undefined` until it is done, and `null` if none is in progress.
-pub fn explained(work: &mut Option<Explainer>, slice_ms: f64) -> Result<JsValue, JsValue> {
+pub fn explained(work: &mut Option<Explainer>, slice_ms: f64) -> JsValue {
     const STEPS: usize = 16;
     let began_ms = now_ms();
     while let Some(explainer) = work {
@@ -120,8 +103,8 @@ pub fn explained(work: &mut Option<Explainer>, slice_ms: f64) -> Result<JsValue,
             return shown(&explanation);
         }
         if now_ms() - began_ms >= slice_ms {
-            return Ok(JsValue::UNDEFINED);
+            return JsValue::UNDEFINED;
         }
     }
-    Ok(JsValue::NULL)
+    JsValue::NULL
 }

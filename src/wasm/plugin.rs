@@ -1,6 +1,6 @@
 //! Bindings that load a plug-in. An instance of the module holds one, so all that it used is freed with the instance.
 //!
-//! `www/engine/plugin-runtime.js` is the other side: it runs the plug-in's own module in the host's WebAssembly.
+//! `www/runtime/plugin-runtime.js` is the other side: it runs the plug-in's own module in the host's WebAssembly.
 
 /// Exports the functions that load a plug-in, and defines `registry`. The caller depends on `consensus-lab-plugin`, so
 /// that this crate needs no protocol.
@@ -128,7 +128,7 @@ macro_rules! export_plugin_loader {
         /// `{message, line}`, where the message includes the line and the step.
         fn thrown(failure: &Failure) -> JsValue {
             let line = failure.line.map_or(JsValue::NULL, Into::into);
-            object([("message", failure.to_string().into()), ("line", line)]).unwrap_or_else(|error| error)
+            object([("message", failure.to_string().into()), ("line", line)])
         }
 
         /// Checks `quickjs.wasm`, and returns the module to compile for `loadPlugin`.

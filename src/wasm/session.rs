@@ -44,49 +44,52 @@ macro_rules! export_session {
                 Ok(())
             }
 
-            /// The results so far: a `TestKnown` of `www/engine/checker.js`.
-            pub fn known(&self) -> Result<JsValue, JsValue> {
+            /// The results so far: a `TestKnown` of `www/lab/engine/checker.js`.
+            pub fn known(&self) -> JsValue {
                 object([
                     ("isOver", self.is_over.into()),
                     ("effort", self.session.preset.effort().into()),
-                    ("conclusion", shown(&self.session.conclusion())?),
+                    ("conclusion", shown(&self.session.conclusion())),
                 ])
             }
         }
     };
 }
 
-/// Exports `FaultSession`. It judges the runs of any core, so that no core has to carry it.
+/// Exports `FaultSearch`. It is in the checker's module, so that an embed does not have to load it.
 #[doc(hidden)]
 #[macro_export]
-macro_rules! export_fault_session {
+macro_rules! export_fault_search {
     ($registry:expr) => {
-        /// Judges runs with random faults.
+        /// Plays, searches or shrinks random faults.
         #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
-        pub struct FaultSession($crate::support::Session<$crate::support::session::Faults>);
+        pub struct FaultSearch($crate::support::session::FaultSearch);
 
         #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
-        impl FaultSession {
-            /// `is_own_plugin` says that the runs are those of this instance's plug-in, and that it is a user's.
+        impl FaultSearch {
+            /// Takes `{script, seed, run, isOwnPlugin, task}`: a saved run and a `FaultTask`.
             #[wasm_bindgen(constructor)]
-            pub fn new(is_own_plugin: bool) -> FaultSession {
+            pub fn new(request: JsValue) -> Result<FaultSearch, JsValue> {
                 install_panic_hook();
-                Self(if is_own_plugin { Session::faults_of_plugin($registry) } else { Session::faults() })
+                let search =
+                    $crate::support::session::FaultSearch::new($registry, serde_wasm_bindgen::from_value(request)?);
+                search.map(Self).map_err(|error| diagnostic(&error))
             }
 
-            /// Takes an `ObservedRun`. Returns `false` if it has to be played further.
-            pub fn observe(&mut self, run: JsValue) -> Result<bool, JsValue> {
-                Ok(self.0.observe(&serde_wasm_bindgen::from_value(run)?))
+            /// Works for about `slice_ms`. Returns `true` at the end.
+            pub fn advance(&mut self, slice_ms: f64) -> Result<bool, JsValue> {
+                let (registry, began_ms) = ($registry, now_ms());
+                loop {
+                    let is_over = self.0.advance(registry).map_err(|error| diagnostic(&error))?;
+                    if is_over || now_ms() - began_ms >= slice_ms {
+                        return Ok(is_over);
+                    }
+                }
             }
 
-            /// Plays one of its own runs. Returns `true` if none is left.
-            pub fn advance(&mut self) -> Result<bool, JsValue> {
-                self.0.advance(&|| 0).map_err(|error| diagnostic(&error))
-            }
-
-            /// A `SearchConclusion`.
-            pub fn conclusion(&self) -> Result<JsValue, JsValue> {
-                shown(&self.0.conclusion())
+            /// The `FaultFindings` so far. They are complete only with `is_final`.
+            pub fn known(&mut self, is_final: bool) -> JsValue {
+                shown(&self.0.known(is_final))
             }
         }
     };

@@ -39,14 +39,14 @@ fn remote_nodes_give_the_same_frames() {
 fn going_back_shows_what_was_shown_before() {
     let mut core = core("", Some("7"));
     core.run(3_000.0, 10_000.0, None).expect("the run opens");
-    let last = number(&core.status().expect("a status"), "frames");
+    let last = number(&core.status(), "frames");
     assert!(last > 10.0, "only {last} frames");
     let prints: Vec<String> = [0.0, 1.0, (last / 2.0).floor(), last]
         .into_iter()
         .chain([last, (last / 2.0).floor(), 1.0, 0.0])
         .map(|frame| {
             core.seek(frame, None).expect("the frame exists");
-            text(&core.frame(None, None).expect("a frame"), "fingerprint")
+            text(&core.frame(None, None), "fingerprint")
         })
         .collect();
     let back: Vec<&String> = prints[4..].iter().rev().collect();
@@ -59,11 +59,21 @@ fn invalid_numbers_do_not_crash_the_core() {
     core.run(2_000.0, 1_000.0, None).expect("the run opens");
     for odd in [f64::NAN, f64::INFINITY, -1.0, 1e300] {
         core.seek(odd, None).expect("clamped to the branch");
-        core.over_time(odd, odd).expect("rows can be shown");
-        core.messages(odd).expect("messages can be shown");
-        core.frame(Some(odd), None).expect("a frame can be shown");
-        core.neighbour(odd, "key");
-        core.frame_at(odd, "all");
+        core.frame(Some(odd), Some(odd));
+        let with_numbers = |key: &str, kind: &str| {
+            let request = JsValue::from(js_sys::Object::new());
+            Reflect::set(&request, &key.into(), &kind.into()).expect("an object");
+            for name in ["frame", "since", "from", "count", "by", "timeMs"] {
+                Reflect::set(&request, &name.into(), &odd.into()).expect("an object");
+            }
+            request
+        };
+        for view in ["over-time", "story", "messages", "marks", "caption", "health", "failure", "diagrams"] {
+            core.view(with_numbers("of", view)).expect("it can be shown");
+        }
+        for place in ["neighbour", "time"] {
+            assert!(core.locate(with_numbers("at", place)).is_some());
+        }
     }
     assert!(core.seek(0.0, Some(99.0)).is_err(), "there is no branch 99");
 }

@@ -298,3 +298,25 @@ fn run_checks_the_tables_of_a_broken_story() {
     let output = call_with(&["run", "-"], &script);
     assert!(!output.status.success() && out(&output).contains("Line 14: The moment"), "{}", out(&output));
 }
+
+#[test]
+fn a_stream_answers_each_document_until_one_has_an_error() {
+    let folder = folder("figure-stream", &[("good.txt", GOOD)]);
+    let request = |text: &str, marker: Option<&str>| {
+        format!("{}\n", serde_json::json!({ "file": folder.join("page.md"), "text": text, "marker": marker }))
+    };
+    let page = format!("Text\n\n{}\n{}", block("src=good.txt", ""), block("as=markdown", GOOD));
+    let wrong = format!("Text\n\n{}", block("", &GOOD.replace("is b", "is c")));
+    let requests = [request(&page, None), request(&page, Some("HERE")), request(&wrong, None), request(&page, None)];
+    let output = call_with(&["render", "--blocks", "--stream", "-"], &requests.concat());
+    let replies: Vec<serde_json::Value> =
+        out(&output).lines().map(|line| serde_json::from_str(line).expect("a reply is JSON")).collect();
+    let [plain, marked] = &replies[..] else { panic!("expected two replies: {replies:?}") };
+    let whole = out(&render_page("figure-stream-whole", &page, &[("good.txt", GOOD)]));
+    assert_eq!(plain["text"], whole);
+    assert_eq!(marked["figures"].as_array().map(Vec::len), Some(1), "Markdown stays in the text");
+    let (text, figure) = (marked["text"].as_str().expect("a text"), marked["figures"][0].as_str().expect("a figure"));
+    assert_eq!(text.replace("HERE\n", figure), whole);
+    assert!(errors(&output).contains("-:3: declared to hold, but broken"), "{}", errors(&output));
+    assert_eq!(output.status.code(), Some(1));
+}

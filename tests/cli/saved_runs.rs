@@ -122,9 +122,15 @@ fn a_vr_run_from_before_durable_view_plays_with_that_rule_on() {
 #[test]
 fn an_action_that_cannot_be_repeated_is_named() {
     let (status, output) =
-        call(&["run", "-"], &changed("raft-branches", |run| run["actions"][1]["frames"] = json!(u32::MAX)));
+        call(&["run", "-"], &changed("raft-branches", |run| run["actions"][1]["frame"] = json!(u32::MAX)));
     assert_eq!(status, Some(1));
     assert!(output.contains("warning: The last 2 of its 3 actions could not be repeated."), "{output}");
+}
+
+#[test]
+fn an_action_beyond_the_longest_history_is_refused_before_anything_is_replayed() {
+    let (status, report) = report(&changed("raft-branches", |run| run["actions"][1]["frames"] = json!(u32::MAX)));
+    assert_eq!(status, Some(2), "{report}");
 }
 
 #[test]

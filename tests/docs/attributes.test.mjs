@@ -3,7 +3,7 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { EVENTS, METHODS, PROPERTIES, STYLES } from '../../xtask/docs/element-api.mjs';
 import { manifest, withTables } from '../../xtask/docs/element-docs.mjs';
-import { ConsensusLab } from '../../www/element.js';
+import { ConsensusLab } from '../../www/lab/element.js';
 
 /** @param {string} file */
 const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
@@ -33,15 +33,15 @@ test('every documented member of the element exists', () => {
     'element/shell/reflect.js',
     'element/stage.js',
   ];
-  const eventLiterals = code.flatMap((file) => read(`www/${file}`).match(/'lab-[a-z]+'/g) ?? []);
+  const eventLiterals = code.flatMap((file) => read(`www/lab/${file}`).match(/'lab-[a-z]+'/g) ?? []);
   const heard = [...new Set(eventLiterals.map((name) => name.slice(1, -1)))]
     .filter((name) => name !== 'lab-address')
     .sort();
   assert.deepEqual(heard, EVENTS.map(({ name }) => name).sort());
-  const sheets = ['element/style', 'viewer/style'].flatMap((folder) =>
+  const sheets = ['lab/element/style', 'viewer/style'].flatMap((folder) =>
     readdirSync(new URL(`../../www/${folder}/`, import.meta.url)).map((name) => `${folder}/${name}`),
   );
-  const sources = ['element.js', ...sheets].map((file) => read(`www/${file}`));
+  const sources = ['lab/element.js', ...sheets].map((file) => read(`www/${file}`));
   const styles = new Set(sources.join('').match(/--lab-[a-z-]+/g));
   assert.deepEqual([...styles].sort(), STYLES.map(({ name }) => name).sort());
 });

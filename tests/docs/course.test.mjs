@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { chapterIndex, findTour, guideAddress, isGuideAddress, splitAddress } from '../../www/run/address.js';
-import { lessonNumber } from '../../www/text/lessons.js';
+import { chapterIndex, findTour, guideAddress, isGuideAddress, splitAddress } from '../../www/lab/run/address.js';
+import { lessonNumber } from '../../www/lab/text/lessons.js';
 import { courseHtml } from '../../xtask/build/course.mjs';
 import { allMissions } from '../../xtask/build/missions.mjs';
 import { allScenarios } from '../../xtask/build/scenarios.mjs';

@@ -6,15 +6,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { allMissions, readMission } from '../../xtask/build/missions.mjs';
-import { followMission, missionOf, missionScript, starsFor } from '../../www/run/guides/mission.js';
-import { rulesOff } from '../../www/text/enabled-rules.js';
-import { doneWords, foundWords, hintsOf } from '../../www/text/missions.js';
+import { followMission, missionOf, missionScript, starsFor } from '../../www/lab/run/guides/mission.js';
+import { rulesOff } from '../../www/lab/text/enabled-rules.js';
+import { doneWords, foundWords, hintsOf } from '../../www/lab/text/missions.js';
 import { startChecker } from '../support/checker.mjs';
 import { loadParser, openLab } from '../support/core.mjs';
 
 const parser = await loadParser();
 
-/** @typedef {import('../../www/engine/messages.js').Mission} Mission */
+/** @typedef {import('../../www/lab/engine/messages.js').Mission} Mission */
 
 /** The default seed, as in the page. */
 const SEED = '1';

@@ -5,19 +5,19 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cards } from '../../www/engine/cores.js';
-import { withRulesOff } from '../../www/engine/script-text.js';
+import { cards } from '../../www/lab/engine/cores.js';
 import { emptyCatalog, groupsOf, storiesIn } from '../../www/page/library/catalog.js';
 import { filterGroups } from '../../www/page/library/picker.js';
 import { brokenScript } from '../../www/page/library/broken-script.js';
 import { FORMER_STORIES } from '../../www/page/runs/routes.js';
-import { replayWith } from '../../www/run/saved/replay.js';
+import { replayWith } from '../../www/lab/run/saved/replay.js';
 import { allScenarios } from '../../xtask/build/scenarios.mjs';
 import { allTours } from '../../xtask/build/tours.mjs';
 import { openLab } from '../support/core.mjs';
 
 const listed = allScenarios();
 const tours = allTours();
+const { editScript } = await openLab('protocol raft\nnodes a');
 
 async function play(script) {
   const lab = await openLab(script, { seed: '1' });
@@ -36,7 +36,7 @@ for (const { key } of cards) {
       if (scenario.story.breaks.length > 0) {
         const { result, setup } = await play(script);
         assert.deepEqual(result, { status: 'holds', isMarked: false }, scenario.id);
-        script = brokenScript(scenario, setup);
+        script = brokenScript(scenario, { setup, editScript });
       }
       assert.deepEqual((await play(script)).result, { status: 'broken', isMarked: true }, scenario.id);
     }
@@ -69,7 +69,7 @@ test('each broken story writes its mistake, and then the consequence', async () 
   for (const scenario of stories.filter(({ story }) => story.breaks.length > 0)) {
     const { id, text } = scenario;
     const working = await writtenIn(text, id);
-    const { tables, marks } = await writtenIn(brokenScript(scenario, working.setup), id);
+    const { tables, marks } = await writtenIn(brokenScript(scenario, { setup: working.setup, editScript }), id);
     const mistake = tables.findIndex(({ headline }) => headline.startsWith('The mistake: '));
     assert.ok(mistake >= 0 && mistake < tables.length - 1 && tables.length <= 8, id);
     assert.ok(!working.tables.some(({ headline }) => headline === tables.at(-1).headline), id);
@@ -88,18 +88,23 @@ test('a former story is an ordinary scenario, and its broken form still fails', 
     const scenario = listed.find((one) => one.id === id);
     assert.equal(scenario.story, undefined, id);
     const { setup } = await play(scenario.text);
-    assert.deepEqual((await play(brokenScript(scenario, setup))).result, { status: 'broken', isMarked: true }, id);
+    assert.deepEqual(
+      (await play(brokenScript(scenario, { setup, editScript }))).result,
+      { status: 'broken', isMarked: true },
+      id,
+    );
   }
 });
 
 test('the link of a broken story has its tables, and other rules have none', async () => {
   const scenario = listed.find(({ id }) => id === 'raft/story-election');
   const { setup } = await writtenIn(scenario.text, scenario.id);
-  const lab = await openLab(brokenScript(scenario, setup));
+  const lab = await openLab(brokenScript(scenario, { setup, editScript }));
   await lab.finish();
   assert.deepEqual((await writtenIn(lab.script(), scenario.id)).tables, lab.writtenTables());
   lab.dispose();
-  assert.deepEqual((await writtenIn(withRulesOff(scenario.text, ['vote_once', 'no_op']), scenario.id)).tables, []);
+  const other = editScript(scenario.text, [{ do: 'rules-off', ids: ['vote_once', 'no_op'] }]);
+  assert.deepEqual((await writtenIn(other, scenario.id)).tables, []);
 });
 
 test('the tabs list stories and lessons, and only a search finds another scenario', () => {

@@ -7,16 +7,15 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { namedColumns } from '../../www/element/table/columns.js';
+import { namedColumns } from '../../www/lab/element/table/columns.js';
 import { CHECKS, allTours, readTour, readTry } from '../../xtask/build/tours.mjs';
-import { holdsNow, stopTimeMs, toMoment } from '../../www/run/time/moment.js';
-import { scriptOf, tryOut } from '../../www/run/guides/chapter.js';
-import { isPast, withoutPastMarks } from '../../www/run/failure/past-violation.js';
-import { turnOf } from '../../www/run/guides/tour.js';
-import { toursByRule } from '../../www/run/guides/tours-by-rule.js';
-import { isPlayedOut } from '../../www/run/guides/tour-progress.js';
-import { tourNamed } from '../../www/element/tour/tour.js';
-import { answersAt } from '../../www/text/lessons.js';
+import { holdsNow, stopTimeMs, toMoment } from '../../www/lab/run/time/moment.js';
+import { scriptOf, tryOut } from '../../www/lab/run/guides/chapter.js';
+import { turnOf } from '../../www/lab/run/guides/tour.js';
+import { toursByRule } from '../../www/lab/run/guides/tours-by-rule.js';
+import { isPlayedOut } from '../../www/lab/run/guides/tour-progress.js';
+import { tourNamed } from '../../www/lab/element/tour/tour.js';
+import { answersAt } from '../../www/lab/text/lessons.js';
 import { openLab } from '../support/core.mjs';
 
 /** The default seed, as in the page. */
@@ -62,10 +61,10 @@ async function faultsOf(lab, text, conditions = []) {
 
 /** Whether the page shows the lab's frame with a red cell, or with a violation in the present tense. */
 function isRed(lab) {
-  const frame = withoutPastMarks(lab, lab.frame());
+  const frame = lab.frame();
   return (
     frame.rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed)) ||
-    frame.properties.some((one) => one.status === 'broken' && !isPast(lab, frame, one))
+    frame.properties.some((one) => one.status === 'broken' && !frame.past.includes(one.id))
   );
 }
 
@@ -100,7 +99,7 @@ async function faultsOfAnswers(chapter, lab, open) {
 /** What is wrong with a chapter: its text when it opens or is skipped to, its button, and the text that follows. */
 async function faultsOfChapter(chapter, next) {
   const open = async () => {
-    const lab = await openLab(scriptOf(scenario(chapter.scenario), chapter), { seed: SEED });
+    const lab = await openLab(await scriptOf(scenario(chapter.scenario), chapter), { seed: SEED });
     assert.ok(await toMoment(lab, chapter.at, ALIVE), `${chapter.title}: there is no moment “${chapter.at}”`);
     return lab;
   };
@@ -272,7 +271,7 @@ test('every rule is switched in some tour, or has a documented exemption', async
   const [rules, toured, switched, listed] = [new Set(), new Set(), new Set(), new Set()];
   for (const chapter of tours.flatMap(({ chapters }) => chapters)) {
     const tour = tours.find(({ chapters }) => chapters.includes(chapter));
-    const lab = await openLab(scriptOf(scenario(chapter.scenario), chapter), { seed: SEED });
+    const lab = await openLab(await scriptOf(scenario(chapter.scenario), chapter), { seed: SEED });
     const { key } = lab.setup.protocol;
     for (const { id } of lab.setup.rules) rules.add(`${key} ${id}`);
     const turns = chapter.actions.map((action) => turnOf(action, lab.setup, lab.frame().rules));
@@ -319,7 +318,7 @@ test('in the Raft course, the explanation of a failure names the rule that the c
       if (!isFix(chapter)) continue;
       // The reader usually arrives in the run of the chapter before.
       const opening = chapters[at - 1]?.say === '' ? chapters[at - 1] : chapter;
-      const lab = await openLab(scriptOf(scenario(chapter.scenario), opening), { seed: SEED });
+      const lab = await openLab(await scriptOf(scenario(chapter.scenario), opening), { seed: SEED });
       await toMoment(lab, chapter.at, ALIVE);
       if (lab.mainFailure() !== undefined) {
         const { rules } = await lab.explain(lab.mainFailure());

@@ -70,7 +70,7 @@ pub fn repeat_counts(text: &str) -> Vec<usize> {
     counts
 }
 
-/// A time as the page's clock shows it (`clock` in www/text/format.js).
+/// A time as the page's clock shows it (`clock` in www/lab/text/format.js).
 pub fn clock(time_ms: u64) -> String {
     let minutes = time_ms / 60_000;
     match (minutes / 60, minutes % 60) {

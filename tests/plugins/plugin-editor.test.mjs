@@ -8,14 +8,14 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { transformSync } from 'esbuild';
 import { withInlineMap } from '../../src/npm/bundle.js';
-import { customGlueFor } from '../../www/engine/lab.js';
+import { customGlueFor } from '../../www/lab/engine/lab.js';
 import { inBundle, withoutMap } from '../../www/page/plugin/bundle.js';
 import { qualified, savedTestOf } from '../../www/page/plugin/results.js';
 import { resultOfSearch } from '../../www/page/plugin/search.js';
 import { comparisonOf, tryOut } from '../../www/page/plugin/trial.js';
 import { failureOf, judge } from '../../www/page/plugin/verdict.js';
-import { replay, withJournal } from '../../www/run/saved/journal.js';
-import { placeWords } from '../../www/text/step-text.js';
+import { replay, withJournal } from '../../www/lab/run/saved/journal.js';
+import { placeWords } from '../../www/lab/text/step-text.js';
 import { openLab } from '../support/core.mjs';
 import { GENEROUS, LOCK, TWO_HOLDERS } from '../support/lock.mjs';
 

@@ -4,8 +4,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openPlugin, startProgram } from '../../www/engine/plugin-host.js';
-import { pluginFiles } from '../../www/engine/plugin-files.js';
+import { openPlugin, startProgram } from '../../www/lab/engine/plugin-host.js';
+import { pluginFiles } from '../../www/lab/engine/plugin-files.js';
 import '../support/core.mjs';
 import { wasmToy } from '../support/plugins.mjs';
 

@@ -5,15 +5,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { plugins } from '../../pkg/wasm/protocols.js';
-import { complete, diagnose } from '../../www/engine/editor.js';
-import { customGlueFor, pluginSource } from '../../www/engine/lab.js';
-import { captureLink } from '../../www/run/saved/capture-link.js';
-import { captureRun } from '../../www/run/saved/capture.js';
-import { withJournal } from '../../www/run/saved/journal.js';
-import { readLink, writeLink } from '../../www/run/saved/link.js';
-import { restorePlugin } from '../../www/run/plugin-code.js';
-import { readRecord } from '../../www/run/saved/record.js';
-import { toEmbed } from '../../www/text/tables.js';
+import { complete, diagnose } from '../../www/lab/engine/editor.js';
+import { customGlueFor, pluginSource } from '../../www/lab/engine/lab.js';
+import { captureLink } from '../../www/lab/run/saved/capture-link.js';
+import { captureRun } from '../../www/lab/run/saved/capture.js';
+import { withJournal } from '../../www/lab/run/saved/journal.js';
+import { readLink, writeLink } from '../../www/lab/run/saved/link.js';
+import { restorePlugin } from '../../www/lab/run/plugin-code.js';
+import { readRecord } from '../../www/lab/run/saved/record.js';
+import { toEmbed } from '../../www/lab/text/tables.js';
 import { openLab } from '../support/core.mjs';
 import { toy, wasmToy } from '../support/plugins.mjs';
 

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { get } from 'node:http';
 import { test } from 'node:test';
-import { filesOf, marksOf, nameOfPlace, placeFinder } from '../../www/text/places.js';
+import { filesOf, marksOf, nameOfPlace, placeFinder } from '../../www/lab/text/places.js';
 import { proseParts } from '../../www/viewer/parts/prose.js';
 import { withServed } from '../support/served.mjs';
 

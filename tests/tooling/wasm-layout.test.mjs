@@ -32,7 +32,7 @@ function framesOf(module) {
   core.run(20_000, 300);
   return Array.from({ length: core.status().frames }, (_, frame) => {
     core.seek(frame);
-    return [core.frame(), core.caption(frame, frame + 1)];
+    return [core.frame(), core.view({ of: 'caption', since: frame, frame: frame + 1 })];
   });
 }
 

@@ -2,7 +2,7 @@
  * The page's theme and size, and its settings sheet.
  */
 
-/** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../lab/element.js').ConsensusLab} ConsensusLab */
 
 const THEME = 'consensus-lab.theme';
 /** On a narrow page the header's buttons move into the sheet. */

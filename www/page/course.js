@@ -3,8 +3,8 @@
  */
 
 import { chaptersDone, starsWon } from './guides/guide-progress.js';
-import { guideAddress } from '../run/address.js';
-import { starWords } from '../text/missions.js';
+import { guideAddress } from '../lab/run/address.js';
+import { starWords } from '../lab/text/missions.js';
 
 /** @param {ParentNode} within @param {string} selector */
 const all = (within, selector) => /** @type {HTMLElement[]} */ ([...within.querySelectorAll(selector)]);

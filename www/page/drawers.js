@@ -7,9 +7,9 @@ import { createEditor } from './editor/editor.js';
 import { placeOf, returnTo } from './editor/keep-place.js';
 import { inRun } from './in-run.js';
 import { createPlugins } from './plugin/plugins.js';
-import { showsTrace } from '../element/scene.js';
-import { ownPlugin } from '../run/plugin-code.js';
-import { sendCommand } from '../view/guide.js';
+import { showsTrace } from '../lab/element/scene.js';
+import { ownPlugin } from '../lab/run/plugin-code.js';
+import { sendCommand } from '../lab/view/guide.js';
 
 /** @typedef {ReturnType<typeof import('./editor/draft.js').loadDraft>} Draft */
 /**
@@ -129,7 +129,7 @@ export class Drawers {
     this.checking.open(tool === 'rules');
   }
 
-  /** Follows the shown run. @param {import('./runs/runs.js').Run} run @param {import('../engine/messages.js').Lab} lab */
+  /** Follows the shown run. @param {import('./runs/runs.js').Run} run @param {import('../lab/engine/messages.js').Lab} lab */
   show(run, lab) {
     const { editor } = this.#page;
     const { element, draft, isEdited } = run;

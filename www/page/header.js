@@ -35,7 +35,7 @@ export function createHeader(runs) {
 
 /**
  * Names the protocol, and its transport unless that is the default.
- * @param {import('../engine/messages.js').Setup} setup
+ * @param {import('../lab/engine/messages.js').Setup} setup
  * @param {boolean} hasTab
  */
 function drawProtocol(setup, hasTab) {

@@ -11,6 +11,7 @@ const part = (id) => /** @type {HTMLElement} */ (parts.getElementById(id));
 export const inRun = {
   checker: part('checker'),
   again: part('home-again'),
+  stored: part('home-continue'),
   other: part('story-other'),
   undo: part('undo-again'),
 };

@@ -2,7 +2,7 @@
  * Creates the parts of the lab's page, and lets them follow the shown run. They reach the lab only through the element.
  */
 
-import '../element.js';
+import '../lab/element.js';
 import { createAutosave } from './storage/autosave.js';
 import { byId } from './by-id.js';
 import { emptyCatalog, fetchScenarios } from './library/catalog.js';
@@ -29,9 +29,9 @@ import { createSharing } from './share/sharing.js';
 import { createSources } from './runs/sources.js';
 import { createStoryLinks } from './library/stories.js';
 import { listenToTurningKeys } from './guides/turning.js';
-import { provideHomes } from '../run/homes.js';
-import { isLink } from '../run/saved/link.js';
-import { ownPlugin } from '../run/plugin-code.js';
+import { provideHomes } from '../lab/run/homes.js';
+import { isLink } from '../lab/run/saved/link.js';
+import { ownPlugin } from '../lab/run/plugin-code.js';
 
 /**
  * Each part names those that it needs.

@@ -1,12 +1,11 @@
 /** The settings that open another run: protocol, transport, number of nodes and seed. */
 
 import { byId } from './by-id.js';
-import { showsTrace } from '../element/scene.js';
-import { withLine, withTransport } from '../engine/script-text.js';
-import { hasScriptsSeed, lineOf, linesWithout, textOf } from '../engine/script.js';
+import { showsTrace } from '../lab/element/scene.js';
+import { hasScriptsSeed, lineOf, linesWithout, textOf } from '../lab/engine/script.js';
 
-/** @typedef {import('../engine/messages.js').Lab} Lab */
-/** @typedef {import('../engine/messages.js').Setup} Setup */
+/** @typedef {import('../lab/engine/messages.js').Lab} Lab */
+/** @typedef {import('../lab/engine/messages.js').Setup} Setup */
 /** @typedef {Pick<import('./lab-page.js').Parts, 'runs' | 'navigation' | 'editor'>} Page */
 
 /** Names for nodes beyond those in the script. */
@@ -31,16 +30,19 @@ export function listenToSettings(page) {
     });
   on('nodes', 'change', (lab) => setNodes(page, lab));
   on('protocol', 'change', (lab) => openCluster(page, field('protocol').value, namesOf(lab)));
-  on('transport', 'change', (lab) => setTransport(page, lab.setup));
-  on('reroll', 'click', ({ setup }) => {
+  on('transport', 'change', (lab) => setTransport(page, lab));
+  on('reroll', 'click', ({ setup, editScript }) => {
     const { scenario, isEdited } = page.runs.shown();
     // The script gets the seed, so that it gives this run wherever it is copied to.
     const seed = String(crypto.getRandomValues(new Uint32Array(1))[0]);
-    page.navigation.open(withLine(madeOf(scenario, setup, ['table']), 'seed', seed), {
-      scenario,
-      isEdited,
-      startAt: startOf(scenario, setup.cast),
-    });
+    page.navigation.open(
+      editScript(madeOf(scenario, setup, ['table']), [{ do: 'line', keyword: 'seed', argument: seed }]),
+      {
+        scenario,
+        isEdited,
+        startAt: startOf(scenario, setup.cast),
+      },
+    );
   });
 }
 
@@ -102,7 +104,7 @@ async function setNodes(page, lab) {
     (name) => !names.includes(name),
   );
   const all = [...names, ...others].slice(0, Math.min(wanted, NAMES_MAX));
-  await openCluster(page, setup.protocol.key, all, (script) => over(setup, setup.transport, script));
+  await openCluster(page, setup.protocol.key, all, (script) => over(lab, setup.transport, script));
 }
 
 /**
@@ -134,11 +136,12 @@ export async function openCluster(
   if (await editor.check(text)) navigation.open(text, { scenario: '', startAt: startOf('', names) });
 }
 
-/** The script of a live cluster of a run's protocol; empty for the default. @param {Setup | undefined} setup */
-export function freePlayScript(setup) {
-  if (!setup || showsTrace({ setup })) return '';
+/** The script of a live cluster of a run's protocol; empty for the default. @param {Lab | null} lab */
+export function freePlayScript(lab) {
+  if (!lab || showsTrace(lab)) return '';
+  const { setup } = lab;
   const isUsual = setup.protocol.key === setup.protocols[0]?.key && setup.transport === transportsOf(setup)[0];
-  return isUsual ? '' : over(setup, setup.transport, liveScript(setup, setup.protocol.key, LIVE_NAMES));
+  return isUsual ? '' : over(lab, setup.transport, liveScript(setup, setup.protocol.key, LIVE_NAMES));
 }
 
 /** The current protocol's transports, default first. @param {Setup} setup */
@@ -148,18 +151,19 @@ export function transportsOf({ protocol, protocols }) {
 
 /**
  * Rewrites a script of the current protocol to use a transport.
- * @param {Setup} setup
+ * @param {Lab} lab
  * @param {string} transport
  * @param {string} script
  */
-function over(setup, transport, script) {
-  return withTransport(script, transport === transportsOf(setup)[0] ? '' : transport);
+function over({ setup, editScript }, transport, script) {
+  return editScript(script, [{ do: 'transport', word: transport === transportsOf(setup)[0] ? '' : transport }]);
 }
 
-/** Runs the same script and seed over another transport. @param {Page} page @param {Setup} setup */
-async function setTransport({ runs, navigation, editor }, setup) {
+/** Runs the same script and seed over another transport. @param {Page} page @param {Lab} lab */
+async function setTransport({ runs, navigation, editor }, lab) {
+  const { setup } = lab;
   const { scenario, isEdited } = runs.shown();
-  const text = over(setup, field('transport').value, madeOf(scenario, setup));
+  const text = over(lab, field('transport').value, madeOf(scenario, setup));
   const options = { scenario, isEdited, seed: setup.seed, startAt: startOf(scenario, setup.cast) };
   if (await editor.check(text)) navigation.open(text, options);
   else field('transport').value = setup.transport;

@@ -3,7 +3,7 @@
  * has a snapshot. Each ends with a checksum of itself and of all before it. docs/links.md specifies the format.
  */
 
-import { crc32 } from '../engine/crc32.js';
+import { crc32 } from './crc32.js';
 import { checkTexts, messageOf } from './checks.js';
 
 /** `added` are the names that the cluster has gained since its start. @typedef {{protocol: string, name: string, members: readonly string[], added: readonly string[]}} Owner */

@@ -4,7 +4,7 @@
  * node.
  */
 
-import { crc32 } from '../engine/crc32.js';
+import { crc32 } from './crc32.js';
 import { Admission } from './admission.js';
 import { DELAY_MS_MAX, checkMethods, checkNumber, messageOf, requestOptionsOf } from './checks.js';
 import { Clock } from './clock.js';

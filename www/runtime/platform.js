@@ -1,6 +1,6 @@
 /** What differs between a browser and Node.js: reading the package's files, and starting a worker. */
 
-import { openWorker, scriptOf } from '../engine/open-worker.js';
+import { openWorker, scriptOf } from './open-worker.js';
 import { messageOf } from './checks.js';
 
 /** The name is a variable, so that a bundler for the browser leaves it alone. @param {string} name */

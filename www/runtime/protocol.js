@@ -2,8 +2,8 @@
 
 import { createGlue } from '../../pkg/runtime/glue.js';
 import { createGlue as createPluginGlue } from '../../pkg/runtime/plugin/glue.js';
-import { crc32 } from '../engine/crc32.js';
-import { runtime } from '../engine/plugin-runtime.js';
+import { crc32 } from './crc32.js';
+import { runtime } from './plugin-runtime.js';
 import { checkNumber, checkObject, checkText, checkTexts, checkWhole, invalid, messageOf } from './checks.js';
 import { plainRequest } from './request-text.js';
 import { readOutput } from './step-output.js';

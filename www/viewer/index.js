@@ -18,8 +18,7 @@ import { h, icon, setAttribute } from './dom.js';
  * @property {string} title
  * @property {number} total
  * @property {import('./cards/card.js').Card[]} cards
- * @property {import('./shapes.js').Setup} setup
- * @property {Pick<import('./cards/strip.js').OverTimeData, 'hasPictures' | 'hasOwnColumns' | 'isWritten' | 'mainCount' |
+ * @property {Pick<import('./cards/strip.js').OverTimeData, 'parts' | 'hasPictures' | 'hasRequestLines' | 'hasOwnColumns' | 'isWritten' | 'mainCount' |
  *   'nodes' | 'named'>} strip
  * @property {Pick<import('./bar/timeline.js').TimelineData, 'looks'> & {pins: import('./bar/timeline.js').Pin[],
  *   outages: [from: number, to: number][]}} timeline
@@ -42,9 +41,9 @@ const loadStyle = lazySheet(() =>
     'style/story.css',
     'style/state.css',
     'style/cells.css',
+    'style/table.css',
     'style/cluster.css',
     'style/over-time.css',
-    'style/card-table.css',
     'style/request-line.css',
     'style/player.css',
     'style/menus.css',
@@ -75,7 +74,7 @@ export async function showCards(host, deck) {
   const inView = { first: 0, last: -1, isAtStart: true, isAtEnd: true };
   const state = { ...build(host, deck.title), deck, current, inView };
   root.adoptedStyleSheets = [sheet];
-  root.replaceChildren(state.body);
+  root.replaceChildren(state.container);
   listen(state, ending.signal);
   draw(state);
   return {
@@ -103,12 +102,13 @@ function build(host, title) {
     h('div', { class: 'main' }, h('div', { class: 'stack main-column' }, cards)),
     h('footer', { class: 'bar' }, h('div', { class: 'player' }, back, timeline, forward)),
   );
-  return { host, body, cards, pane, back, forward, timeline };
+  const container = h('div', { class: 'lab-container' }, body);
+  return { host, container, body, cards, pane, back, forward, timeline };
 }
 
 /** @param {State} state @param {AbortSignal} signal */
 function listen(state, signal) {
-  const { host, body, pane, back, forward, timeline } = state;
+  const { host, container, body, pane, back, forward, timeline } = state;
   back.addEventListener('click', () => scroll(state, -1));
   forward.addEventListener('click', () => scroll(state, 1));
   body.addEventListener('keydown', (event) => {
@@ -125,7 +125,7 @@ function listen(state, signal) {
   signal.addEventListener('abort', () => {
     sizes.disconnect();
     closeOverTime(pane);
-    body.remove();
+    container.remove();
     /** @type {ShadowRoot} */ (host.shadowRoot).adoptedStyleSheets = [];
   });
 }
@@ -136,7 +136,7 @@ const numberOf = ({ deck, current }) => deck.cards[current]?.number ?? 0;
 /** @param {State} state @param {number} index */
 function select(state, index) {
   const current = Math.max(0, Math.min(state.deck.cards.length - 1, Math.round(index) || 0));
-  if (current === state.current || !state.body.parentNode) return;
+  if (current === state.current || !state.container.parentNode) return;
   state.current = current;
   draw(state);
   const detail = { number: numberOf(state) };
@@ -155,19 +155,18 @@ function sendOf(state) {
     if (command.do !== 'seek' && command.do !== 'seek-time') return;
     select(
       state,
-      state.deck.cards.findIndex(({ frame }) => frame.frame === command.frame),
+      state.deck.cards.findIndex(({ frame }) => frame === command.frame),
     );
   };
 }
 
 /** @param {Deck} deck @returns {import('./cards/strip.js').CardsData} */
-function cardsData({ setup, strip, cards }) {
+function cardsData({ strip, cards }) {
   return {
-    setup,
-    hasPictures: strip.hasPictures,
+    ...strip,
     hasWhy: false,
     isInteractive: false,
-    tables: cards.map(({ frame, number }) => ({ frame: frame.frame, key: String(number) })),
+    tables: cards.map(({ frame, number }) => ({ frame, key: String(number) })),
     cardAt: (index) => cards[index] ?? null,
   };
 }
@@ -175,7 +174,7 @@ function cardsData({ setup, strip, cards }) {
 /** @param {State} state */
 function draw(state) {
   const { deck, current } = state;
-  const finished = { isWaiting: false, isLive: false, isAtLiveCard: false, drawLiveCard: null, leastEm: null };
+  const finished = { isWaiting: false, isGradual: false, isAtLiveCard: false, drawLiveCard: null, leastEm: null };
   /** @param {State['inView']} inView */
   const onView = (inView) => drawBar(Object.assign(state, { inView }));
   const data = { ...deck.strip, ...cardsData(deck), ...finished, current, isSelected: true, edition: '', onView };
@@ -188,7 +187,7 @@ function drawBar(state) {
   const { deck, current, inView, back, forward, timeline } = state;
   setAttribute(back, 'aria-disabled', inView.isAtStart);
   setAttribute(forward, 'aria-disabled', inView.isAtEnd);
-  const frames = deck.cards.map(({ frame }) => frame.frame);
+  const frames = deck.cards.map(({ frame }) => frame);
   const gaps = Math.max(1, frames.length - 1);
   const card = deck.cards[current];
   renderTimeline(
@@ -198,16 +197,13 @@ function drawBar(state) {
       place: ({ frame }) => frames.indexOf(frame) / gaps,
       momentAt: (at) => ({ frame: frames[Math.round(at * gaps)] ?? frames[0], timeMs: 0 }),
       now: { frame: frames[current] ?? 0, timeMs: 0 },
-      words: `table ${card?.number} of ${deck.total}, ${card?.when}: ${card?.caption.headline}.`,
+      words: `table ${card?.number} of ${deck.total}, ${card?.when}: ${card?.headline}.`,
       marks: () => deck.timeline.pins,
       outages: () => deck.timeline.outages,
       inView: [frames[inView.first] ?? 0, frames[inView.last] ?? -1],
       hits: [],
       looks: deck.timeline.looks,
       width: Math.max(1, timeline.querySelector('.rail')?.clientWidth ?? timeline.clientWidth),
-      branches: [],
-      branch: 0,
-      isInteractive: false,
     },
     sendOf(state),
   );

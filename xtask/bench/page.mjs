@@ -183,7 +183,7 @@ export async function inWasm({ base64, called, works }) {
     return performance.now() - began;
   };
   return works.map(({ name, args, units, before }) => {
-    for (const warmFrom = performance.now(); performance.now() - warmFrom < WARM_MS; ) timed_ms(args, units);
+    for (const warmFrom = performance.now(); performance.now() - warmFrom < WARM_MS;) timed_ms(args, units);
     const means_ns = Array.from({ length: RUNS }, () => {
       const before_ms = before ? timed_ms(before, 0) : 0;
       return ((timed_ms(args, units) - before_ms) * 1e6) / units;

@@ -55,7 +55,7 @@ async function medianOf(quick, measure) {
 /** In the page: loads Paxos into a new instance, which has remembered nothing. */
 async function loadPaxos() {
   const [{ openTools }, { pluginFiles }] = await Promise.all(
-    ['plugin-host', 'plugin-files'].map((name) => import(`/www/engine/${name}.js`)),
+    ['plugin-host', 'plugin-files'].map((name) => import(`/www/lab/engine/${name}.js`)),
   );
   Object.assign(globalThis, { paxos: await openTools(pluginFiles(), { shipped: 'paxos' }) });
 }
@@ -85,7 +85,7 @@ async function searchRows(page) {
   const search = (/** @type {boolean} */ untilShortest) => {
     const scope = /** @type {any} */ (globalThis);
     scope.search ??= new scope.paxos.Checker('search', { protocol: 'paxos', off: ['adopt_highest'] });
-    for (const began = performance.now(); performance.now() - began < 1000; ) {
+    for (const began = performance.now(); performance.now() - began < 1000;) {
       const isOver = scope.search.advance();
       const { found, ending } = scope.search.known();
       if (untilShortest ? ending === 'shortest' : found) return 'met';

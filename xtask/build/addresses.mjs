@@ -9,9 +9,9 @@ import { CHECKER } from './modules.mjs';
 import { PREVIEWS } from './previews.mjs';
 import { LIST } from './scenarios.mjs';
 import { ROOT, Stop } from '../shell.mjs';
-import { whatRuns } from '../../www/engine/script-text.js';
+import { whatRuns } from '../../www/lab/engine/script-text.js';
 
-const PLUGIN_FILES = path.join(WWW, 'engine', 'plugin-files.js');
+const PLUGIN_FILES = path.join(WWW, 'lab', 'engine', 'plugin-files.js');
 /** The entry point for every protocol that has no core of its own. */
 const PLUGINS = 'plugins';
 /** Every protocol's real-time nodes need it. */
@@ -24,7 +24,7 @@ const objectOf = (entries) => `{${entries.map(([name, code]) => `${JSON.stringif
 const addressOf = (file) => `new URL('./${file}', import.meta.url)`;
 
 /**
- * Fills the tables of www/engine/addresses.js and www/engine/bundled.js. Only the entry file then has the URLs.
+ * Fills the tables of www/lab/engine/addresses.js and www/lab/engine/bundled.js. Only the entry file then has the URLs.
  * @param {string[]} modules - the keys of the cores
  * @returns {import('esbuild').Plugin}
  */
@@ -62,7 +62,7 @@ export const pluginFiles = () => (${objectOf(pluginFiles.map(([, name = '']) => 
 export const checkerFiles = () => ({ glue: addressOf('${CHECKER}-glue').href, module: addressOf('${CHECKER}-module').href });`,
       }));
       plugin.onLoad({ filter: /[\\/]runtime[\\/]step-files\.js$/ }, () => ({
-        contents: `import { addressOf } from '../engine/bundled-address.js';
+        contents: `import { addressOf } from '../lab/engine/bundled-address.js';
 export const stepFile = (key) => addressOf((key === 'plugin' ? '${PLUGINS}' : key) + '-step');`,
       }));
       plugin.onResolve({ filter: /^folder:/ }, ({ path: name }) => ({ path: name.split(':')[1], namespace: 'folder' }));

@@ -61,7 +61,7 @@ function markRuntimeImports(file) {
  */
 export function bundleWorker(folder) {
   return bundle({
-    entryPoints: [path.join(WWW, 'engine', 'worker.js')],
+    entryPoints: [path.join(WWW, 'lab', 'engine', 'worker.js')],
     outfile: path.join(folder, 'worker.js'),
     plugins: [moduleBesideIt({ glue: 'node-only', pkg: './' })],
   });
@@ -72,7 +72,7 @@ export function bundleWorker(folder) {
  * @param {string} folder
  */
 export function bundlePluginHost(folder) {
-  return bundle({ entryPoints: [path.join(WWW, 'engine', 'plugin-host.js')], outdir: folder });
+  return bundle({ entryPoints: [path.join(WWW, 'lab', 'engine', 'plugin-host.js')], outdir: folder });
 }
 
 /**

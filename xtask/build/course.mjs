@@ -1,17 +1,17 @@
 // Writes the contents page of the courses from the tours and missions. www/page/course.js adds the reader's progress.
 
 import path from 'node:path';
-import { guideAddress } from '../../www/run/address.js';
-import { count } from '../../www/text/format.js';
-import { lessonNumber } from '../../www/text/lessons.js';
-import { escaped } from '../../www/text/tables.js';
+import { guideAddress } from '../../www/lab/run/address.js';
+import { count } from '../../www/lab/text/format.js';
+import { lessonNumber } from '../../www/lab/text/lessons.js';
+import { escaped } from '../../www/lab/text/tables.js';
 import { addressOf, chapters } from '../docs/chapters.mjs';
 import { Stop } from '../shell.mjs';
 import { WWW, readText } from './files.mjs';
 import { allMissions } from './missions.mjs';
 import { allTours } from './tours.mjs';
 
-/** @typedef {import('../../www/engine/messages.js').Tour} Tour */
+/** @typedef {import('../../www/lab/engine/messages.js').Tour} Tour */
 
 /** The protocols of the tours and missions that belong to no course. @type {Record<string, string>} */
 const PROTOCOLS = {

@@ -24,16 +24,16 @@ const CHANGELOG = path.join(PKG, 'CHANGELOG.md');
 
 /** What the element loads on demand: `open` shows the first table, and `stage` is the live lab. */
 const CHUNKS = {
-  open: ['element/shell/open-run.js', 'engine/lab.js'],
-  stage: ['element/stage.js'],
-  links: ['run/saved/link.js', 'run/reopen.js', 'run/saved/capture-link.js'],
-  panes: ['element/panes.js'],
-  details: ['element/views/detail-panes.js'],
-  steps: ['element/failure/failure-steps.js'],
-  tools: ['element/tools/tools.js'],
-  diagrams: ['element/table/diagrams.js'],
-  extras: ['element/extras.js', 'run/saved/capture.js', 'run/saved/record.js'],
-  'real-time': ['element/playback/real-time.js', 'run/play/real-time.js'],
+  open: ['lab/element/shell/open-run.js', 'lab/engine/lab.js'],
+  stage: ['lab/element/stage.js'],
+  links: ['lab/run/saved/link.js', 'lab/run/reopen.js', 'lab/run/saved/capture-link.js'],
+  panes: ['lab/element/panes.js'],
+  details: ['lab/element/views/detail-panes.js'],
+  steps: ['lab/element/failure/failure-steps.js'],
+  tools: ['lab/element/tools/tools.js'],
+  diagrams: ['lab/element/table/diagrams.js'],
+  extras: ['lab/element/extras.js', 'lab/run/saved/capture.js', 'lab/run/saved/record.js'],
+  'real-time': ['lab/element/playback/real-time.js', 'lab/run/play/real-time.js'],
 };
 const BASES = {
   stage: 'open',
@@ -66,7 +66,7 @@ async function bundleElement(keys) {
   }
   // The element's shell stays small: what it imports lazily becomes separate files.
   const metafile = await bundle({
-    entryPoints: [path.join(WWW, 'element.js')],
+    entryPoints: [path.join(WWW, 'lab', 'element.js')],
     outdir: PKG,
     splitting: true,
     chunkNames: '[name]-[hash]',
@@ -116,7 +116,7 @@ function listInside() {
     setup(plugin) {
       plugin.onResolve({ filter: /\/wasm\/protocols\.js$/ }, () => ({ path: 'protocols', namespace: 'list' }));
       plugin.onLoad({ filter: /./, namespace: 'list' }, () => {
-        const tables = JSON.stringify(path.join(WWW, 'engine', 'bundled-address.js'));
+        const tables = JSON.stringify(path.join(WWW, 'lab', 'engine', 'bundled-address.js'));
         const list = readFileSync(LIST, 'utf8').replace(
           /module: new URL\('\.\/([\w-]+)\/core_bg\.wasm', import\.meta\.url\)/g,
           "get module() { return addressOf('$1'); }",

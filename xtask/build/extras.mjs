@@ -8,7 +8,7 @@ import { ROOT, must } from '../shell.mjs';
 import { readText, writeIfChanged } from './files.mjs';
 
 /** The lab's data types. TypeScript generates declarations from this file's JSDoc; shapes.d.ts is copied as it is. */
-const SHAPES = path.join('www', 'engine', 'messages.js');
+const SHAPES = path.join('www', 'lab', 'engine', 'messages.js');
 
 /** @param {string} folder - of the package */
 export async function writeTypes(folder) {
@@ -21,7 +21,7 @@ export async function writeTypes(folder) {
   const what = ['--declaration', '--emitDeclarationOnly', '--allowJs', '--skipLibCheck', '--target', 'es2022'];
   const where = ['--module', 'esnext', '--moduleResolution', 'bundler', '--outDir', types, SHAPES];
   await must('Writing the types', process.execPath, [tsc, ...what, ...where], { mode: 'quiet' });
-  copyFileSync(path.join(ROOT, 'www', 'engine', 'shapes.d.ts'), path.join(types, 'shapes.d.ts'));
+  copyFileSync(path.join(ROOT, 'www', 'lab', 'engine', 'shapes.d.ts'), path.join(types, 'shapes.d.ts'));
 }
 
 /**
@@ -42,7 +42,7 @@ export function writeCores(folder, keys) {
 /** Copies the adapters for documentation tools. @param {string} folder - their place in the package */
 export function writeAdapters(folder) {
   mkdirSync(folder, { recursive: true });
-  for (const file of ['markdown.mjs', 'mkdocs_hook.py', 'sphinx_lab.py', 'rustdoc/build.rs']) {
+  for (const file of ['markdown.mjs', 'lab_program.py', 'mkdocs_hook.py', 'sphinx_lab.py', 'rustdoc/build.rs']) {
     writeIfChanged(path.join(folder, path.basename(file)), readText(path.join(ROOT, 'examples', 'documents', file)));
   }
 }

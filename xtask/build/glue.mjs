@@ -4,19 +4,6 @@
 /** The last statement of wasm-bindgen's output. */
 const END = /\nexport \{ initSync, __wbg_init as default \};\s*$/;
 
-/**
- * A frame contains thousands of short strings, for which calling `TextDecoder` is slower than a loop over ASCII bytes.
- * `SHORT_WORDS` is inserted as a fast path at the start of this function.
- */
-const READS_STRING = 'function getStringFromWasm0(ptr, len) {';
-const SHORT_WORDS = `
-    if (len <= 12) {
-        const bytes = getUint8ArrayMemory0();
-        let word = '';
-        for (let at = ptr >>> 0; word.length < len && bytes[at] < 128; at += 1) word += String.fromCharCode(bytes[at]);
-        if (word.length === len) return word;
-    }`;
-
 /** @param {string} glue @returns {string[]} its named exports */
 function namesOf(glue) {
   return [...glue.matchAll(/^export (?:class|(?:async )?function) (\w+)/gm)].map(([, name]) => name ?? '');
@@ -28,12 +15,7 @@ function namesOf(glue) {
  */
 export function factoryOf(glue) {
   if (!END.test(glue)) throw new Error('The glue from wasm-bindgen ends unexpectedly: see xtask/build/glue.mjs.');
-  if (!glue.includes(READS_STRING))
-    throw new Error('The glue from wasm-bindgen lacks getStringFromWasm0: see xtask/build/glue.mjs.');
-  const body = glue
-    .replace(END, '\n')
-    .replace(READS_STRING, `$&${SHORT_WORDS}`)
-    .replace(/^export (?=class|function|async)/gm, '');
+  const body = glue.replace(END, '\n').replace(/^export (?=class|function|async)/gm, '');
   const names = [...namesOf(glue), 'initSync', 'default: __wbg_init'].join(', ');
   return `// Written by the build: the glue of all cores.\nexport function createGlue() {\n${body}\nreturn { ${names} };\n}\n`;
 }

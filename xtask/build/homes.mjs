@@ -9,7 +9,7 @@ import { protocolFolders } from './scenario-folders.mjs';
 /** Only the unbundled page fetches it. */
 export const HOMES = path.join(PKG, 'home.json');
 
-/** @returns {import('../../www/element/actions/declared-offers.js').Home[]} in the library's order */
+/** @returns {import('../../www/lab/element/actions/declared-offers.js').Home[]} in the library's order */
 export function allHomes() {
   return protocolFolders().flatMap((key) => {
     const file = path.join(ROOT, 'src', 'protocol', key, 'presentation', 'home.json');

@@ -20,7 +20,7 @@ import { SCENARIOS, protocolFolders } from './scenario-folders.mjs';
 import { ROOT, Stop } from '../shell.mjs';
 import { withLf, writeList } from './files.mjs';
 
-/** @typedef {import('../../www/engine/messages.js').Mission} Mission */
+/** @typedef {import('../../www/lab/engine/messages.js').Mission} Mission */
 
 const LIST = path.join(ROOT, 'pkg', 'missions.json');
 /** The qualifiers that may follow the number in `par`. */

@@ -3,7 +3,7 @@
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { openEmpty, openPlugin } from '../../www/engine/plugin-host.js';
+import { openEmpty, openPlugin } from '../../www/lab/engine/plugin-host.js';
 import { ROOT, Stop } from '../shell.mjs';
 import { PKG } from './files.mjs';
 
@@ -32,7 +32,7 @@ parts of wasi-libc (Apache-2.0 WITH LLVM-exception OR Apache-2.0 OR MIT).
 /** @param {string} name */
 const urlOf = (name) => pathToFileURL(path.join(PLUGIN_FOLDER, name)).href;
 const FILES = { glue: urlOf('glue.js'), module: urlOf('core_bg.wasm'), engine: urlOf('quickjs.wasm') };
-/** @type {import('../../www/engine/plugin-host.js').Read} */
+/** @type {import('../../www/lab/engine/plugin-host.js').Read} */
 const read = async (url) => readFileSync(fileURLToPath(url));
 
 /** Loads a shipped plug-in from the built module. @param {string} shipped - its name */

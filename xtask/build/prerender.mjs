@@ -7,8 +7,8 @@ import { pathToFileURL } from 'node:url';
 import { Stop } from '../shell.mjs';
 import { allHomes } from './homes.mjs';
 import { allScenarios } from './scenarios.mjs';
-import { columnsAt } from '../../www/element/table/columns.js';
-import { parserOf } from '../../www/engine/script.js';
+import { columnsAt } from '../../www/lab/element/table/columns.js';
+import { parserOf } from '../../www/lab/engine/script.js';
 
 /** The maximum number of events before the prerendered frame. */
 const EVENTS_MAX = 1000;
@@ -45,8 +45,8 @@ export async function withPrerenderedHome(html, folder) {
 }
 
 /**
- * @param {import('../../www/engine/messages.js').Setup} setup
- * @param {import('../../www/engine/messages.js').Frame} frame
+ * @param {import('../../www/lab/engine/messages.js').Setup} setup
+ * @param {import('../../www/lab/engine/messages.js').Frame} frame
  */
 function tableOf(setup, frame) {
   const columns = columnsAt(setup, frame, '').slice(0, COLUMNS_MAX);

@@ -10,12 +10,12 @@ import { isUpToDate, modifiedMs, writeList } from './files.mjs';
 import { PLUGIN, openShipped } from './plugins.mjs';
 import { LIST } from './scenarios.mjs';
 import { ROOT, announced } from '../shell.mjs';
-import { columnsAt } from '../../www/element/table/columns.js';
-import { parserOf } from '../../www/engine/script.js';
-import { DEFAULT_SEED } from '../../www/engine/script.js';
-import { cellsOf } from '../../www/text/tables.js';
+import { columnsAt } from '../../www/lab/element/table/columns.js';
+import { parserOf } from '../../www/lab/engine/script.js';
+import { DEFAULT_SEED } from '../../www/lab/engine/script.js';
+import { cellsOf } from '../../www/lab/text/tables.js';
 
-/** @typedef {import('../../www/element/shell/preview.js').Preview} Preview */
+/** @typedef {import('../../www/lab/element/shell/preview.js').Preview} Preview */
 
 export const PREVIEWS = path.join(ROOT, 'pkg', 'previews');
 
@@ -28,10 +28,10 @@ const BYTES_MIN = 4096;
 /** The code that decides what a preview shows. */
 const SOURCES = [
   'xtask/build/previews.mjs',
-  'www/run/open.js',
-  'www/run/failure/verdict.js',
-  'www/element/table/columns.js',
-  'www/text/tables.js',
+  'www/lab/run/open.js',
+  'www/lab/run/failure/verdict.js',
+  'www/lab/element/table/columns.js',
+  'www/lab/text/tables.js',
 ].map((name) => path.join(ROOT, name));
 
 /** Lists the modules that the previews come from, so that one which is added or removed makes them stale too. */
@@ -49,7 +49,7 @@ export async function buildPreviews(modules) {
 /** @param {string[]} keys - of the modules that are built */
 async function writePreviews(keys) {
   // Imported late, because it depends on files that the build has just written.
-  const { coreOf, isShipped } = await import('../../www/engine/cores.js');
+  const { coreOf, isShipped } = await import('../../www/lab/engine/cores.js');
   /** @type {Record<string, Awaited<ReturnType<typeof openShipped>>>} */
   const plugins = {};
   /** @type {{id: string, protocol: string, text: string}[]} */
@@ -88,8 +88,8 @@ async function openBuiltIn(key) {
 }
 
 /**
- * @param {import('../../www/engine/drive.js').Core} core
- * @param {import('../../www/engine/messages.js').Parser} glue - the exports of its module
+ * @param {import('../../www/lab/engine/drive.js').Core} core
+ * @param {import('../../www/lab/engine/messages.js').Parser} glue - the exports of its module
  * @returns {{'': Preview} & Record<string, Preview>} by the values of `start-at`
  */
 export function previewsOf(core, glue) {
@@ -98,7 +98,7 @@ export function previewsOf(core, glue) {
   const at = (/** @type {number} */ number) => {
     core.seek(number, undefined);
     // Key frames are compared with each other, and a column that has just become empty is shown.
-    const frame = core.frame(core.frame().isKey ? core.neighbour(-1, 'key') : undefined);
+    const frame = core.frame(core.frame().isKey ? core.locate({ at: 'neighbour', by: -1, unit: 'key' }) : undefined);
     return { title: setup.title, sentence: frame.sentence, ...cellsOf(setup, frame, columnsAt(setup, frame)) };
   };
   /** @param {number} untilMs @param {number} frames @returns {boolean} whether the time was reached first */
@@ -108,12 +108,12 @@ export function previewsOf(core, glue) {
       if (progress !== 'behind') return progress !== 'events';
     }
   };
-  const first = core.initialFrame();
+  const first = core.locate({ at: 'opening' }) ?? 0;
   run(Number.MAX_SAFE_INTEGER, first);
   const start = at(first);
   if (setup.endMs === null || !run(setup.endMs, FRAMES_MAX)) return { '': start };
   const { frames, outcome } = core.status();
   const end = at(frames);
-  const failure = core.mainFailure() ?? outcome.frame;
+  const failure = core.locate({ at: 'failure' }) ?? outcome.frame;
   return { '': start, end, ...(failure === null ? {} : { 'first-failure': at(failure) }) };
 }

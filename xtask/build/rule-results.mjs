@@ -16,7 +16,7 @@ const LIST = path.join(ROOT, 'pkg', 'rule-results.json');
 
 const textOf = (/** @type {string} */ file) => readText(path.join(TABLES, file));
 
-/** @param {Row} row @returns {import('../../www/engine/messages.js').RuleResult} */
+/** @param {Row} row @returns {import('../../www/lab/engine/messages.js').RuleResult} */
 function resultOf(row) {
   if ('steps' in row) {
     const { property, steps, result, ending, file, needs } = row;

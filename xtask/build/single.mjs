@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { announced } from '../shell.mjs';
-import { bundle, moduleBesideIt } from './bundler.mjs';
+import { TO_PKG, bundle, moduleBesideIt } from './bundler.mjs';
 import { PKG, WWW, isUpToDate } from './files.mjs';
 import { ALL, moduleOf } from './modules.mjs';
 
@@ -17,7 +17,7 @@ export async function buildSingleFile() {
   await announced('Bundling the single file', () =>
     bundle({
       format: 'iife',
-      entryPoints: [path.join(WWW, 'element.js')],
+      entryPoints: [path.join(WWW, 'lab', 'element.js')],
       outfile: SINGLE,
       plugins: [filesInside(), moduleBesideIt({ glue: 'inside', pkg: './' })],
     }),
@@ -50,8 +50,9 @@ function filesInside() {
       });
       // The files for plug-ins, real time and the checker would double its size, so it looks for them next to itself.
       plugin.onLoad({ filter: /[\\/](?:engine|runtime)[\\/](?:plugin|checker|step)-files\.js$/ }, ({ path: file }) => {
-        const code = readFileSync(file, 'utf8').replaceAll('../../pkg/', './').replaceAll('import.meta.url', 'SCRIPT');
-        return { contents: `import { SCRIPT } from '../engine/files.js';\n${code}`, loader: 'js' };
+        const code = readFileSync(file, 'utf8').replace(TO_PKG, './').replaceAll('import.meta.url', 'SCRIPT');
+        const files = JSON.stringify(path.join(WWW, 'lab', 'engine', 'files.js'));
+        return { contents: `import { SCRIPT } from ${files};\n${code}`, loader: 'js' };
       });
       plugin.onLoad({ filter: /[\\/]wasm[\\/]protocols\.js$/ }, ({ path: file }) => ({
         contents: readFileSync(file, 'utf8')
@@ -64,7 +65,7 @@ function filesInside() {
 }
 
 /**
- * The replacement for www/engine/files.js, which follows the embedded assets. The worker is a classic script, because
+ * The replacement for www/lab/engine/files.js, which follows the embedded assets. The worker is a classic script, because
  * Chromium does not start module workers in pages loaded from file: URLs.
  */
 const FETCHING = `
@@ -75,9 +76,9 @@ export const SCENARIOS = new URL('inside:list.json');
 export const TOURS = new URL('inside:tours.json');
 export const RULE_RESULTS = new URL('inside:rule-results.json');
 export async function prefetch() {}
-export async function fetchFile(url, options) {
+export async function fetchFile(url, signal) {
   const [, name, type] = /^inside:(.+\\.(\\w+))$/.exec(String(url)) ?? [];
-  if (name === undefined) return fetch(url, options);
+  if (name === undefined) return fetch(url, { signal });
   const bytes = Uint8Array.from(atob(FILES[name]), (sign) => sign.charCodeAt(0));
   const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
   return new Response(stream, { headers: { 'content-type': 'application/' + type } });

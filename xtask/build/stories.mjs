@@ -7,7 +7,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { brokenStoriesOf } from '../../www/engine/script-text.js';
+import { brokenStoriesOf } from '../../www/lab/engine/script-text.js';
 import { Stop } from '../shell.mjs';
 import { readText } from './files.mjs';
 import { SCENARIOS } from './scenario-folders.mjs';

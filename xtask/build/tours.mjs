@@ -48,8 +48,8 @@ import { SCENARIOS, protocolFolders } from './scenario-folders.mjs';
 import { ROOT, Stop } from '../shell.mjs';
 import { readText, writeList } from './files.mjs';
 
-/** @typedef {import('../../www/engine/messages.js').Tour} Tour */
-/** @typedef {import('../../www/engine/messages.js').Chapter} Chapter */
+/** @typedef {import('../../www/lab/engine/messages.js').Tour} Tour */
+/** @typedef {import('../../www/lab/engine/messages.js').Chapter} Chapter */
 /** @typedef {{text?: string[], say?: string[], choices?: string[][]}} Checks */
 
 const LIST = path.join(ROOT, 'pkg', 'tours.json');
@@ -154,7 +154,7 @@ export function readTour(id, text) {
   return tour;
 }
 
-/** @param {string} line - what follows `try` @returns {import('../../www/engine/messages.js').ChapterAction} */
+/** @param {string} line - what follows `try` @returns {import('../../www/lab/engine/messages.js').ChapterAction} */
 export function readTry(line) {
   const [word, ...words] = line.split(' ');
   const rest = words.join(' ');

@@ -2,7 +2,7 @@
 // short run. The run is simulated, so every build counts the same.
 
 import { readFileSync } from 'node:fs';
-import { withRuntime } from '../../www/engine/plugin-runtime.js';
+import { withRuntime } from '../../www/runtime/plugin-runtime.js';
 import { QUICKJS_MODULE } from './plugins.mjs';
 import {
   I32,
@@ -41,7 +41,7 @@ export async function callsPerStep(module, glue) {
   for (let frame = STEPS_PER_TABLE; frame < core.status().frames / 2; frame += STEPS_PER_TABLE) {
     core.seek(frame);
     core.frame();
-    core.caption(frame - STEPS_PER_TABLE, frame);
+    core.view({ of: 'caption', since: frame - STEPS_PER_TABLE, frame });
   }
 
   return names.map((name) => exports[name].value / STEPS);

@@ -134,7 +134,7 @@ export const STYLES = [
   {
     name: '--lab-height',
     words:
-      'The fixed height: 40em by default, or 28em with `controls="none"` and no `view="over-time"`. Longer content scrolls; with `auto` the element grows to fit.',
+      'The fixed height: 640px by default, or 448px with `controls="none"` and no `view="over-time"`. Longer content scrolls; with `auto` the element grows to fit.',
   },
   { name: '--lab-min-height', words: 'The minimum height. It takes precedence over `--lab-height`.' },
 ];

@@ -1,14 +1,14 @@
-// Generates the element's reference from the tables in www/element/shell/attributes.js and element-api.mjs: Markdown tables,
+// Generates the element's reference from the tables in www/lab/element/shell/attributes.js and element-api.mjs: Markdown tables,
 // TypeScript declarations and a custom elements manifest.
 
 import { EVENTS, METHODS, PARTS, PROPERTIES, STYLES } from './element-api.mjs';
-import { ATTRIBUTES, WORDS } from '../../www/element/shell/attributes.js';
+import { ATTRIBUTES, WORDS } from '../../www/lab/element/shell/attributes.js';
 
-/** @typedef {import('../../www/element/shell/attributes.js').Attribute} Attribute */
+/** @typedef {import('../../www/lab/element/shell/attributes.js').Attribute} Attribute */
 /** @typedef {Attribute & {attribute: string, property: string, values: string, words: string}} Row */
 
 const HEAD =
-  '// Written by the build. The tables of the element are in xtask/docs/element-api.mjs and www/element/shell/attributes.js.\n';
+  '// Written by the build. The tables of the element are in xtask/docs/element-api.mjs and www/lab/element/shell/attributes.js.\n';
 
 /** Each attribute with its documentation, in table order. @type {Row[]} */
 export const rows = Object.entries(ATTRIBUTES).map(([attribute, row]) => ({

@@ -15,8 +15,8 @@ import { describePlugin, pluginFile } from './plugin-reference.mjs';
 import { VOCABULARIES, vocabularyTypes } from './vocabulary-types.mjs';
 import { typePages } from './type-reference.mjs';
 
-/** @typedef {import('../../www/engine/shapes.js').Setup} Setup */
-/** @typedef {import('../../www/engine/shapes.js').Param} Param */
+/** @typedef {import('../../www/lab/engine/shapes.js').Setup} Setup */
+/** @typedef {import('../../www/lab/engine/shapes.js').Param} Param */
 /**
  * @typedef {Pick<Setup, 'protocol' | 'columns' | 'requests' | 'properties' | 'rules'> &
  *   {params: Param[], timers: string[][], messages: string[][]}} Described

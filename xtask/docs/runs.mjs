@@ -1,7 +1,7 @@
 // Turns the handbook's links to scenarios, tours and missions into addresses in the lab page.
 
 import path from 'node:path';
-import { writeLink } from '../../www/run/saved/link.js';
+import { writeLink } from '../../www/lab/run/saved/link.js';
 import { readText } from '../build/files.mjs';
 import { ROOT } from '../shell.mjs';
 

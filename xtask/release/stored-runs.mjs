@@ -95,6 +95,16 @@ const COMPARISONS = {
   'itchain-branches': { a: 1, b: 0, at: 0, search: { title: 'Counterexample', facts: [['Searched', '9 states']] } },
 };
 
+/** The runs that also keep their cards, each with a column that its author has turned on. @type {Record<string, string>} */
+const KEPT_CARDS = { 'raft-rules-and-disks': 'commit', 'itchain-churn': 'peers', 'own-plugin': 'heard' };
+
+/** Every other table of a run with one branch, which no replay would choose. @param {any} lab @param {string} column */
+function keptCards(lab, column) {
+  const frames = lab.tables().filter((/** @type {number} */ _, /** @type {number} */ index) => index % 2 === 0);
+  const tables = [{ frames: [...frames], covered: lab.status().frames, added: [], showsMain: false, hasTimes: true }];
+  return { tables, columns: [[column, true]], computed: [], preferred: [] };
+}
+
 /**
  * The lab's visible state, in the fixtures' format. Self-contained, so that it can be serialized and run in a browser.
  * @param {any} lab
@@ -145,25 +155,29 @@ export async function writeStoredRuns(folder, recordings) {
   const { fetch } = globalThis;
   globalThis.fetch = async (url) => new Response(readFileSync(new URL(String(url))));
   const [{ openLab }, { withJournal }, { captureLink }, { captureRun }] = await Promise.all(
-    ['engine/lab.js', 'run/saved/journal.js', 'run/saved/capture-link.js', 'run/saved/capture.js'].map(load),
+    ['lab/engine/lab.js', 'lab/run/saved/journal.js', 'lab/run/saved/capture-link.js', 'lab/run/saved/capture.js'].map(
+      load,
+    ),
   );
   mkdirSync(path.join(folder, 'records'), { recursive: true });
   const links = [];
   for (const [name, [script, made, js]] of Object.entries(runs(recordings))) {
     const lab = withJournal(await openLab(script, { engine: 'in-page', seed: '7', core: js && { js } }));
     for (const step of made) await take(lab, step);
-    const view = { unit: 'key', tab: 'state', isFree: lab.setup.endMs === null };
+    const column = KEPT_CARDS[name];
+    const cards = column ? keptCards(lab, column) : undefined;
+    const view = { unit: 'key', tab: cards ? 'over-time' : 'state', isFree: lab.setup.endMs === null, cards };
     const linkView = { ...view, hasActions: lab.actions().length > 0 };
     const fragment = await captureLink(lab, linkView);
     const shows = { ...shownBy(lab), ...checkedBy(lab) };
-    links.push(JSON.stringify({ name, made, fragment, shows }));
+    links.push(JSON.stringify({ name, made, fragment, shows, cards }));
     const comparison = COMPARISONS[name];
     if (comparison) {
       const compared = await captureLink(lab, linkView, comparison);
       links.push(JSON.stringify({ name: `${name}-compared`, made, fragment: compared, shows, comparison }));
     }
     writeFileSync(path.join(folder, 'records', `${name}.txt`), captureRun(lab, { ...view, address: fragment }).text);
-    writeFileSync(path.join(folder, 'records', `${name}.json`), `${JSON.stringify({ name, made, shows })}\n`);
+    writeFileSync(path.join(folder, 'records', `${name}.json`), `${JSON.stringify({ name, made, shows, cards })}\n`);
     lab.dispose();
   }
   writeFileSync(path.join(folder, 'links.json'), `[\n${links.join(',\n')}\n]\n`);

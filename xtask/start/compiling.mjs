@@ -96,7 +96,7 @@ async function inPage(modules, steps, statusUrl) {
   const banner = Object.assign(document.createElement('p'), { id: 'compiling', role: 'status' });
   banner.style.cssText = `position: fixed; inset: auto 0 0; z-index: 1000; margin: 0; padding: 0.75em;
     text-align: center; font: 1rem system-ui; color: #000; background: #ffe9a8`;
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     await new Promise((resolve) => setTimeout(resolve, 300));
     const status = await fetch(statusUrl).then(
       (response) => response.json(),

@@ -13,8 +13,8 @@ setMaxListeners(15);
 export default async function* reportFailures(events) {
   const reported = new WeakSet();
   for await (const { type, data } of events) {
-    // Only `test:complete` comes at once, but early versions of Node.js 20 lack it.
-    if (type !== 'test:complete' && type !== 'test:fail') continue;
+    // `test:fail` waits for the files before this one.
+    if (type !== 'test:complete') continue;
     /** @type {(Error & {failureType?: string}) | undefined} */
     const error = data.details.error;
     if (!error || error.failureType === 'subtestsFailed' || reported.has(error)) continue;

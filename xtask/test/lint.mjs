@@ -87,5 +87,5 @@ export async function modules() {
 export async function types() {
   const tsc = path.join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
   const check = (/** @type {string} */ project) => run(process.execPath, [tsc, '--project', project]).then(countExit);
-  return sum(await Promise.all(['www', 'www/run', 'xtask', 'src/plugin/walks'].map(check)));
+  return sum(await Promise.all(['www', 'www/lab/run', 'xtask', 'src/plugin/walks'].map(check)));
 }

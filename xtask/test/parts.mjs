@@ -122,6 +122,8 @@ export const PARTS = {
     tiers: ['long'],
     needs: ['tarball', 'browsers'],
     folders: ['tests/package/checkout'],
+    // It damages the npm program in pkg/ and builds it again, and the parts with this lock run that program.
+    lock: 'processors',
     run: nodeTests,
   },
   wasmtime: {

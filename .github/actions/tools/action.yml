@@ -15,14 +15,13 @@ runs:
         rustup default "$VERSION"
       shell: bash
       env:
-        VERSION: 1.95.0
+        VERSION: 1.100.1
     - uses: Swatinem/rust-cache@v2
       with:
         shared-key: ${{ inputs.cache }}
     - uses: actions/setup-node@v6
       with:
-        # The oldest version that the package supports.
-        node-version: 20
+        node-version: 26
         cache: npm
     - uses: actions/setup-go@v6
       with:

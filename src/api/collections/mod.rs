@@ -513,8 +513,8 @@ mod tests {
             prop_assert_eq!(hash_of(&map), hash_of(&std));
             prop_assert!(map.chunks.iter().all(|chunk| chunk.len() <= CHUNK_MAX));
             prop_assert!(map.chunks.iter().all(|chunk| !chunk.is_empty()) || (map.is_empty() && map.chunks.len() == 1));
-            let bytes = postcard::to_stdvec(&map).expect("a map can be written");
-            prop_assert_eq!(&bytes, &postcard::to_stdvec(&std).expect("a map can be written"));
+            let bytes = postcard::to_vec(&map).expect("a map can be written");
+            prop_assert_eq!(&bytes, &postcard::to_vec(&std).expect("a map can be written"));
             prop_assert_eq!(postcard::from_bytes::<SortedMap<u16, usize>>(&bytes).expect("the bytes are a serialized map"), map);
         }
 

@@ -35,7 +35,7 @@ fn instantiation_error(error: &wasmtime::Error) -> String {
 impl Runtime for Compiler {
     fn compile(&self, module: &[u8]) -> Result<Arc<dyn Compiled>, String> {
         let mut config = Config::new();
-        config.cranelift_nan_canonicalization(true).wasm_backtrace(false).max_wasm_stack(STACK_BYTES_MAX);
+        config.cranelift_nan_canonicalization(true).wasm_backtrace_max_frames(None).max_wasm_stack(STACK_BYTES_MAX);
         // By default each instance reserves over 4 GiB of addresses, which saves it the bounds checks.
         if is_address_space_limited() {
             config.memory_reservation(SMALL_RESERVATION_BYTES).memory_reservation_for_growth(SMALL_RESERVATION_BYTES);

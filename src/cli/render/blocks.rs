@@ -18,10 +18,10 @@ use consensus_lab_engine::scenario::Diagnostic;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
 use super::super::files::{composed, read_text};
-use super::super::report::print_warning;
+use super::super::report::placed_warning;
 use super::block_tables::{Story, first_foreign_line, has_broken_story, has_lines};
 use super::figure::FigureError;
-use super::{FigureOptions, Protocols, check_script, draw, shown, switched};
+use super::{FigureOptions, Format, Protocols, check_script, draw, shown, switched};
 
 const LANGUAGE: &str = "consensus-lab";
 
@@ -126,25 +126,48 @@ fn place(out: &mut String, figure: &str, fence: &str, next_line: Option<&str>) {
     }
 }
 
-/// Returns the document with its blocks rendered. `defaults` holds the default options of a block, and the files that it
-/// names are relative to `folder`.
-///
-/// # Errors
-/// The line number and error of every block that could not be rendered.
-pub fn render_blocks(
-    protocols: &mut Protocols,
-    name: &str,
-    text: &str,
-    defaults: &FigureOptions,
-    folder: &Path,
-) -> Result<String, Vec<(usize, FigureError)>> {
+/// A Markdown document.
+pub struct Document<'d> {
+    /// What messages call it.
+    pub name: &'d str,
+    pub text: &'d str,
+    /// The files that its blocks name are relative to this.
+    pub folder: &'d Path,
+    /// A word that takes the place of each figure that is not Markdown, for a generator whose parser must not see HTML.
+    pub marker: Option<&'d str>,
+}
+
+/// A document with its blocks rendered.
+#[derive(Default)]
+pub struct Rendered {
+    pub text: String,
+    /// Those that the marker stands for.
+    pub figures: Vec<String>,
+    /// Each with its file and line.
+    pub warnings: Vec<String>,
+    /// The line number and error of every block that could not be rendered.
+    pub errors: Vec<(usize, FigureError)>,
+}
+
+impl Rendered {
+    /// Prints the warnings, and returns the text unless there are errors.
+    pub fn into_text(self) -> Result<String, Vec<(usize, FigureError)>> {
+        for warning in &self.warnings {
+            crate::output::print_error(warning);
+        }
+        if self.errors.is_empty() { Ok(self.text) } else { Err(self.errors) }
+    }
+}
+
+/// `defaults` holds the default options of a block.
+pub fn render_blocks(protocols: &mut Protocols, document: &Document, defaults: &FigureOptions) -> Rendered {
+    let Document { name, text, folder, marker } = *document;
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
     let mut blocks = parse_blocks(text);
     // The document without the blocks that CommonMark does not see.
     let mut masked = lines.clone();
-    let mut out = String::new();
+    let mut out = Rendered::default();
     let mut prose = String::new();
-    let mut errors = Vec::new();
     let mut next = 0;
     while let Some(line) = lines.get(next) {
         let first = next;
@@ -156,7 +179,7 @@ pub fn render_blocks(
             blocks = parse_blocks(&masked.concat());
             block
         } else {
-            out.push_str(line);
+            out.text.push_str(line);
             prose.push_str(line);
             next += 1;
             continue;
@@ -165,16 +188,27 @@ pub fn render_blocks(
         let words = block.info.split(|sign: char| sign.is_whitespace() || "{}".contains(sign));
         let mut words = words.filter(|word| !word.is_empty());
         if words.next().is_none_or(|word| word.trim_start_matches('.') != LANGUAGE) {
-            out.extend(lines[first..next].iter().copied());
+            out.text.extend(lines[first..next].iter().copied());
             continue;
         }
         let fence = Fence { file: name, line: first + 1, folder };
-        match figure_of(protocols, &fence, words, &block.content, &mem::take(&mut prose), defaults.clone()) {
-            Ok(figure) => place(&mut out, &figure, line, lines.get(next).copied()),
-            Err(error) => errors.push((first + 1, error)),
+        let prose = mem::take(&mut prose);
+        let drawn = options_of(words, defaults.clone()).and_then(|options| {
+            let form = options.form;
+            let figure = figure_of(protocols, &fence, options, &block.content, &prose, &mut out.warnings)?;
+            Ok((figure, form))
+        });
+        let next_line = lines.get(next).copied();
+        match (drawn, marker) {
+            (Ok((figure, form)), Some(marker)) if form != Format::Markdown => {
+                place(&mut out.text, marker, line, next_line);
+                out.figures.push(figure);
+            }
+            (Ok((figure, _)), _) => place(&mut out.text, &figure, line, next_line),
+            (Err(error), _) => out.errors.push((first + 1, error)),
         }
     }
-    if errors.is_empty() { Ok(out) } else { Err(errors) }
+    out
 }
 
 /// Where a block starts.
@@ -184,28 +218,39 @@ struct Fence<'d> {
     folder: &'d Path,
 }
 
-fn figure_of<'w>(
-    protocols: &mut Protocols,
-    fence: &Fence,
-    options: impl Iterator<Item = &'w str>,
-    script: &str,
-    prose: &str,
-    mut defaults: FigureOptions,
-) -> Result<String, FigureError> {
-    let invalid = |message: String| FigureError::Invalid(Diagnostic::plain(message));
-    for option in options {
+fn invalid(message: String) -> FigureError {
+    FigureError::Invalid(Diagnostic::plain(message))
+}
+
+/// Applies the words after a fence.
+fn options_of<'w>(
+    words: impl Iterator<Item = &'w str>,
+    mut options: FigureOptions,
+) -> Result<FigureOptions, FigureError> {
+    for option in words {
         let option = if option == "real-time" { "real-time=true" } else { option };
         let Some((name, value)) = option.split_once('=') else {
             return Err(invalid(format!("Invalid option “{option}”: expected NAME=VALUE, such as at=4s.")));
         };
-        defaults.set(name, value.trim_matches('"')).map_err(invalid)?;
+        options.set(name, value.trim_matches('"')).map_err(invalid)?;
     }
+    Ok(options)
+}
+
+fn figure_of(
+    protocols: &mut Protocols,
+    fence: &Fence,
+    mut options: FigureOptions,
+    script: &str,
+    prose: &str,
+    warnings: &mut Vec<String>,
+) -> Result<String, FigureError> {
+    let mut warn = |file: &str, line, warning| warnings.push(placed_warning(file, line, warning));
     let plugins = protocols.plugins;
-    let cx = protocols.context(defaults.plugin.take().map(|file| fence.folder.join(file)))?;
-    let Some(source) = defaults.source.take() else {
-        let drawn = draw(cx, plugins, script, fence.line, &defaults, prose);
-        let warn = |warning| print_warning(fence.file, fence.line, warning);
-        return check_script(cx, script, defaults.seed, warn).and(drawn);
+    let cx = protocols.context(options.plugin.take().map(|file| fence.folder.join(file)))?;
+    let Some(source) = options.source.take() else {
+        let drawn = draw(cx, plugins, script, fence.line, &options, prose);
+        return check_script(cx, script, options.seed, |warning| warn(fence.file, fence.line, warning)).and(drawn);
     };
     let (body, path) = (script, fence.folder.join(source));
     let name = shown(&path);
@@ -220,23 +265,23 @@ fn figure_of<'w>(
         return Err(FigureError::Invalid(Diagnostic::at_line(line, message)));
     }
     if !has_lines(body) {
-        let drawn = draw(cx, plugins, &script, 0, &defaults, prose);
-        let checked = check_script(cx, &script, defaults.seed, |warning| print_warning(&name, 0, warning));
+        let drawn = draw(cx, plugins, &script, 0, &options, prose);
+        let checked = check_script(cx, &script, options.seed, |warning| warn(&name, 0, warning));
         return checked.and(drawn).map_err(in_file);
     }
     // The body describes the run with the block's rules, so those are switched first. A `without` line says for
     // itself which rules its tables are for.
-    let script = match defaults.rules.take_if(|_| !has_broken_story(body)) {
+    let script = match options.rules.take_if(|_| !has_broken_story(body)) {
         Some(rules) => {
-            switched::script(cx, &composed(&script), &rules, defaults.seed).map_err(|it| in_file(it.into()))?
+            switched::script(cx, &composed(&script), &rules, options.seed).map_err(|it| in_file(it.into()))?
         }
         None => script,
     };
     let story = Story::new(&script, body);
-    let drawn = draw(cx, plugins, &story.text, 0, &defaults, prose);
-    let checked = check_script(cx, &story.text, defaults.seed, |warning| match story.in_body(&warning) {
-        Some(warning) => print_warning(fence.file, fence.line, warning),
-        None => print_warning(&name, 0, warning),
+    let drawn = draw(cx, plugins, &story.text, 0, &options, prose);
+    let checked = check_script(cx, &story.text, options.seed, |warning| match story.in_body(&warning) {
+        Some(warning) => warn(fence.file, fence.line, warning),
+        None => warn(&name, 0, warning),
     });
     checked.and(drawn).map_err(|error| {
         let in_body = if let FigureError::Invalid(diagnostic) = &error { story.in_body(diagnostic) } else { None };
@@ -257,7 +302,8 @@ mod tests {
     fn rendered(text: &str) -> Result<String, Vec<(usize, FigureError)>> {
         let registry = Registry::new().with_registration(consensus_lab_watercraft::registration());
         let mut protocols = Protocols::new(&Context::new(&registry), &NoPlugins);
-        render_blocks(&mut protocols, "-", text, &FigureOptions::default(), Path::new(""))
+        let document = Document { name: "-", text, folder: Path::new(""), marker: None };
+        render_blocks(&mut protocols, &document, &FigureOptions::default()).into_text()
     }
 
     #[test]

@@ -66,13 +66,9 @@ fn draw_chapters(
                 let file = crate::system::portable(&folder.join(&path));
                 let name = shown(&file);
                 let text = without_lone_cr(content.clone());
-                match blocks::render_blocks(
-                    protocols,
-                    &name,
-                    &text,
-                    &FigureOptions::default(),
-                    file.parent().unwrap_or(folder),
-                ) {
+                let folder = file.parent().unwrap_or(folder);
+                let document = blocks::Document { name: &name, text: &text, folder, marker: None };
+                match blocks::render_blocks(protocols, &document, &FigureOptions::default()).into_text() {
                     Ok(rendered) => *content = rendered,
                     Err(errors) => refused.push((name, errors)),
                 }

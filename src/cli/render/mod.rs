@@ -11,6 +11,7 @@ mod figure;
 mod mdbook;
 mod plugin;
 mod source_maps;
+mod stream;
 pub(crate) mod switched;
 
 use std::io::Write;
@@ -232,6 +233,9 @@ pub struct Render {
     /// Print a Markdown file with each consensus-lab block rendered, and verify each "This run holds/breaks" before one
     #[arg(long = "blocks")]
     has_blocks: bool,
+    /// For the adapters of site generators; see stream.rs.
+    #[arg(long = "stream", hide = true, requires = "has_blocks", conflicts_with_all = ["check", "output"])]
+    is_stream: bool,
     /// Print nothing, and fail unless this file equals the output
     #[arg(long, value_name = "FILE")]
     check: Option<PathBuf>,
@@ -243,12 +247,16 @@ pub struct Render {
 impl Render {
     /// Prints the figure, or its errors on standard error.
     pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
+        if self.is_stream {
+            return stream::answer_requests(cx, plugins, &self.options, out);
+        }
         let text = read_document(&self.path).map_err(|error| refused(&self.path, &error))?;
         let name = shown(&self.path);
         let path = portable(&self.path);
         let folder = path.parent().unwrap_or(Path::new(""));
         let drawn = if self.has_blocks {
-            blocks::render_blocks(&mut Protocols::new(cx, plugins), &name, &text, &self.options, folder)
+            let document = blocks::Document { name: &name, text: &text, folder, marker: None };
+            blocks::render_blocks(&mut Protocols::new(cx, plugins), &document, &self.options).into_text()
         } else {
             as_script(&text).map_err(|error| refused(&self.path, &error))?;
             let drawn = draw(cx, plugins, &text, 0, &self.options, "");

@@ -6,8 +6,10 @@
 
 use std::fmt::Write as _;
 
+use super::direction::reads_right_to_left;
 use super::escape_html;
 use super::text::Font;
+use crate::lab::card::TableCard;
 
 pub(super) const SANS: &str = "Inter,system-ui,'Segoe UI',Helvetica,Arial,sans-serif";
 const SERIF: &str = "'Source Serif 4',Charter,Georgia,serif";
@@ -145,6 +147,14 @@ impl Canvas {
             height += font.line_height();
         }
         height
+    }
+
+    /// A paragraph about these cards that an author may have written, in the direction of its language.
+    pub fn prose(&mut self, corner: Point, room: f64, font: Font, look: &str, text: &str, cards: &[TableCard]) -> f64 {
+        if !reads_right_to_left(text, cards) {
+            return self.paragraph(corner, room, font, look, text);
+        }
+        self.paragraph(at(corner.x + room, corner.y), room, font, &format!("{look} direction=\"rtl\""), text)
     }
 
     pub fn rect(&mut self, Area { x, y, width, height }: Area, radius: f64, look: &str) {

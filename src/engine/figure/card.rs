@@ -124,9 +124,10 @@ impl Sheet {
     pub fn caption(&mut self, card: &TableCard) {
         let mut part = Canvas::default();
         let room = self.width - 2.0 * INSET;
-        let mut height = 10.0 + part.paragraph(at(INSET, 10.0), room, HEADLINE, "", &card.headline);
+        let cards = std::slice::from_ref(card);
+        let mut height = 10.0 + part.prose(at(INSET, 10.0), room, HEADLINE, "", &card.headline, cards);
         for text in card.paragraphs() {
-            height += 4.0 + part.paragraph(at(INSET, height + 4.0), room, TEXT, " opacity=\".82\"", text);
+            height += 4.0 + part.prose(at(INSET, height + 4.0), room, TEXT, " opacity=\".82\"", text, cards);
         }
         for note in &card.notes {
             height += 4.0 + part.paragraph(at(INSET, height + 4.0), room, LINE, MUTED, note);

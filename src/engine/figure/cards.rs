@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use super::canvas::{Canvas, INK, MUTED, SANS, USUAL_SIZE, area, at};
 use super::card::{CORNER_RADIUS, DIAGRAM_SCALE, INSET, Sheet};
 use super::cast::{Cast, sides_of};
+use super::direction::reads_right_to_left;
 use super::grid::Grid;
 use super::svg::Drawing;
 use super::table::Table;
@@ -81,8 +82,8 @@ impl<'c> Cards<'c> {
         let mut canvas = Canvas::default();
         let mut top = GAP;
         if !self.title.is_empty() {
-            top +=
-                canvas.paragraph(at(GAP + 2.0, top), width - 3.0 * GAP, Font::bold(19.0).serif(), "", self.title) + GAP;
+            let font = Font::bold(19.0).serif();
+            top += canvas.prose(at(GAP + 2.0, top), width - 3.0 * GAP, font, "", self.title, self.cards) + GAP;
         }
         let mut sheets: Vec<Sheet> =
             (0..).zip(&grids).map(|(index, grid)| self.sheet(index, grid, &cast, card_width)).collect();
@@ -121,9 +122,10 @@ impl<'c> Cards<'c> {
         let cast = Cast::of(self.cards);
         let (width, grids) = self.grids(&cast);
         let (least, most) = ((0.8 * width).round(), (1.2 * width).round());
+        let dir = |text: &str| if reads_right_to_left(text, self.cards) { " dir=\"rtl\"" } else { "" };
         let mut out = String::new();
         if !self.title.is_empty() {
-            let _ = writeln!(out, "<p class=\"lab-title\">{}</p>", escape_line(self.title));
+            let _ = writeln!(out, "<p class=\"lab-title\"{}>{}</p>", dir(self.title), escape_line(self.title));
         }
         let columns = format!("repeat(auto-fill,minmax(min(100%,{least}px),1fr))");
         let columns = if self.cards.len() > 1 { columns.as_str() } else { "100%" };
@@ -139,14 +141,15 @@ impl<'c> Cards<'c> {
                 out,
                 "<div class=\"lab-card{failed}\" style=\"{CARD_STYLE};max-width:{most}px\">\
                  <svg aria-hidden=\"true\" {} style=\"display:block;width:100%;height:auto\">{}</svg>\
-                 <p class=\"lab-headline\" style=\"margin:.6em .8em 0\"><b>{}</b></p>",
+                 <p class=\"lab-headline\" style=\"margin:.6em .8em 0\"{}><b>{}</b></p>",
                 svg_attributes(width, sheet.height + 1.0),
                 sheet.canvas.0.replace('\n', " "),
+                dir(&card.headline),
                 escape_line(&card.headline),
             );
             for text in card.paragraphs() {
-                let _ =
-                    write!(out, "<p class=\"lab-sentence\" style=\"margin:.25em .8em 0\">{}</p>", escape_line(text));
+                let (dir, text) = (dir(text), escape_line(text));
+                let _ = write!(out, "<p class=\"lab-sentence\" style=\"margin:.25em .8em 0\"{dir}>{text}</p>");
             }
             for note in &card.notes {
                 let _ = write!(out, "<p style=\"margin:.25em .8em 0\"><small>{}</small></p>", escape_line(note));
@@ -236,7 +239,7 @@ impl<'c> Cards<'c> {
                 if has_table {
                     sheet.add(grid.draw(width));
                 }
-                sheet.remark(&sentences(card.other_faults()));
+                sheet.remark(&sentences(&card.other_faults));
             }
             CardBody::Table => {
                 sheet.add(grid.draw(width));

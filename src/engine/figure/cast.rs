@@ -1,4 +1,4 @@
-//! The nodes of all cards of a figure. They decide what has to be the same on each card: the ring and the short labels.
+//! The nodes of all cards of a figure. They decide what has to be the same on each card: the picture's height and the short labels.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::lab::card::TableCard;
 const LABEL_MAX: usize = 3;
 
 pub(super) struct Cast {
-    /// The number of places on the ring, so that no node moves when another one joins.
+    /// The most places that a card's ring has.
     pub slots: usize,
     labels: BTreeMap<String, String>,
 }
@@ -30,7 +30,7 @@ impl Cast {
             let free = candidates(name, &names).into_iter().find(|label| labels.values().all(|taken| taken != label));
             labels.insert((*name).to_owned(), free.unwrap_or_else(|| format!("#{number}")));
         }
-        Self { slots: cards.iter().map(|card| card.rows.len()).max().unwrap_or(0), labels }
+        Self { slots: cards.iter().map(|card| card.rows.len().max(card.ring.seats.len())).max().unwrap_or(0), labels }
     }
 
     pub fn names(&self) -> impl Iterator<Item = &str> {

@@ -66,7 +66,7 @@ pub(super) fn draw(card: &TableCard, cast: &Cast, width: f64, has_roles: bool) -
     };
     let size = at(width, span + 2.0 * (RADIUS_MAX + margin));
     let sides = sides_of(card);
-    let ring = Ring::new(card.rows.len(), cast.slots, &sides, size, margin);
+    let ring = Ring::new(&card.ring, card.rows.len(), &sides, size, margin);
     let reach = 2.0 * ring.radius + 4.0;
     let taken = ring.places.iter().map(|place| Area::around(*place, reach, reach)).collect();
     let mut painter = Painter { card, cast, sides: &sides, ring, size, canvas: Canvas::default(), taken };
@@ -133,7 +133,8 @@ impl<'c> Painter<'c> {
     /// A broken link is dashed, and has a cross or its share of losses. If only one direction is broken, an arrow from the
     /// sender runs into that sign. Returns the signs, which go on top of the messages.
     fn broken_links(&mut self) -> Canvas {
-        let links = self.card.broken_links();
+        let count = self.card.rows.len();
+        let links = Vec::from_iter(self.card.broken_links.iter().filter(|link| link.from.max(link.to) < count));
         let radius = CROSS_RADIUS.min(self.ring.radius);
         let mut crosses = Canvas::default();
         for BrokenLink { from, to, is_both_ways, loss } in &links {
@@ -199,17 +200,20 @@ impl<'c> Painter<'c> {
 
     /// Draws the messages, and returns those whose labels have no room. Equal ones share an arrow.
     fn arrows(&mut self) -> Vec<&'c CardMessage> {
-        let all = self.card.arrows();
+        let card = self.card;
+        let is_known = |it: &&CardArrow| it.from.max(it.to) < card.rows.len() && it.message < card.messages.len();
+        let all: Vec<&CardArrow> = card.arrows.iter().filter(is_known).collect();
         let mut labels = Canvas::default();
         let mut unlabelled = Vec::new();
         for (index, arrow) in all.iter().enumerate() {
             let is_equal =
-                |other: &&CardArrow<'_>| (other.from, other.to, &other.label) == (arrow.from, arrow.to, &arrow.label);
+                |other: &&&CardArrow| (other.from, other.to, &other.label) == (arrow.from, arrow.to, &arrow.label);
             if all[..index].iter().any(|other| is_equal(&other)) {
                 continue;
             }
-            let copies: Vec<&CardMessage> = all.iter().filter(is_equal).map(|copy| copy.message).collect();
-            let term = arrow.message.term.or_else(|| self.card.term_of(&self.card.rows[arrow.from]));
+            let copies: Vec<&CardMessage> =
+                all.iter().filter(is_equal).map(|copy| &card.messages[copy.message]).collect();
+            let term = card.messages[arrow.message].term.or_else(|| self.card.term_of(&self.card.rows[arrow.from]));
             let colour = hue(if arrow.is_lost { 0 } else { term.unwrap_or(1) });
             let has_reply = all.iter().any(|other| (other.from, other.to) == (arrow.to, arrow.from));
             let [start, end] = self.shaft(arrow, colour, has_reply);
@@ -234,7 +238,7 @@ impl<'c> Painter<'c> {
     }
 
     /// Draws an arrow, and returns its ends. That of a lost message is dashed, and stops short.
-    fn shaft(&mut self, arrow: &CardArrow<'_>, colour: &str, has_reply: bool) -> [Point; 2] {
+    fn shaft(&mut self, arrow: &CardArrow, colour: &str, has_reply: bool) -> [Point; 2] {
         let [start, end] = self.ends(arrow.from, arrow.to, 3.0);
         // Each direction of a link keeps to its right.
         let aside = if has_reply { 0.55 * self.ring.radius } else { 0.0 };

@@ -2,6 +2,7 @@
 
 use super::canvas::{CHANGED, Canvas, HAIRLINE, MUTED, STRUCK, USUAL_SIZE, VIOLATED, area, at};
 use super::cast::{Cast, sides_of};
+use super::direction::kept_left;
 use super::log::{Log, shown_indices};
 use super::svg::FAILED;
 use super::text::Font;
@@ -62,7 +63,7 @@ impl<'c> Grid<'c> {
     fn measure(&self, shown: ShownColumn) -> Column<'c> {
         let column = &self.card.columns[shown.index];
         let cells: Vec<&CardCell> = self.cells(shown.index).map(|(_, cell)| cell).collect();
-        let log = if column.kind == "sequence" { Log::of(&cells) } else { None };
+        let log = column.focus.as_ref().and_then(|focus| Log::of(&cells, focus));
         // The usual values of a kind keep the columns of all cards alike.
         let typical = match column.kind.as_str() {
             "role" => "candidate",
@@ -107,7 +108,7 @@ impl<'c> Grid<'c> {
             _ => cell.text.clone(),
         };
         let was = cell.was.as_deref().filter(|was| !["", "–", &cell.text].contains(was) && !whole.is_empty());
-        let change = match was {
+        let change = match was.map(kept_left) {
             Some(was) if ["term", "node"].contains(&kind) && whole != "–" => format!("{was}→{whole}"),
             Some(was) if ["text", "term", "node"].contains(&kind) => format!("{was} → {whole}"),
             _ => whole.clone(),

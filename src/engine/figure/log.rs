@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use super::canvas::{Area, Canvas, MIDDLE, MUTED, Point, WHITE, area, at};
 use super::svg::hue;
 use super::text::Font;
-use crate::lab::card::{CardCell, CardDrawing, CardEntry};
+use crate::lab::card::{CardCell, CardEntry, LogFocus};
 
 const LABEL: Font = Font::bold(10.5);
 const BOX_HEIGHT: f64 = 19.0;
@@ -45,29 +45,22 @@ fn is_no_op(entry: &CardEntry) -> bool {
 
 impl<'c> Log<'c> {
     /// `None` if no cell has an entry or a snapshot.
-    pub fn of(cells: &[&'c CardCell]) -> Option<Self> {
+    pub fn of(cells: &[&'c CardCell], focus: &LogFocus) -> Option<Self> {
         let mut entries: BTreeMap<u64, Vec<&CardEntry>> = BTreeMap::new();
-        let (mut changed, mut ends) = (None, Vec::new());
         for cell in cells {
             let Some(now) = &cell.drawing else { continue };
             if now.compacted > 0 {
                 entries.entry(now.compacted).or_default();
             }
-            ends.extend(indices(cell).filter(|index| change_at(cell, *index).0.is_some()).max());
-            for index in indices(cell) {
-                let (entry, struck, is_changed) = change_at(cell, index);
-                for entry in entry.into_iter().chain(struck) {
-                    entries.entry(index).or_default().push(entry);
-                }
-                changed = changed.max(is_changed.then_some(index));
+            let struck = cell.changes.iter().filter_map(|change| Some((change.index, change.struck.as_ref()?)));
+            for (index, entry) in (now.first..now.end()).zip(&now.entries).chain(struck) {
+                entries.entry(index).or_default().push(entry);
             }
         }
-        let last = *entries.keys().next_back()?;
-        let differ = |all: &[&CardEntry]| all.iter().any(|it| (&it.label, it.term) != (&all[0].label, all[0].term));
-        let mismatch = entries.iter().find(|(_, all)| differ(all)).map(|(index, _)| *index);
-        let removed = cells.iter().flat_map(|cell| indices(cell).filter(|index| change_at(cell, *index).1.is_some()));
-        let essential = [mismatch, Some(last), removed.min(), changed, ends.into_iter().min()];
-        Some(Self { entries, essential: essential.into_iter().flatten().collect() })
+        let last = entries.keys().next_back()?;
+        let wanted = focus.difference.iter().chain(&focus.important).chain(&focus.further).chain([last]);
+        let essential = wanted.copied().filter(|index| entries.contains_key(index)).collect();
+        Some(Self { entries, essential })
     }
 
     /// The width that shows the essential indices and the end.
@@ -154,7 +147,7 @@ impl<'c> Log<'c> {
             canvas.text(frame.centre(), LABEL, MIDDLE, word);
         }
         let mut x = start.x + total(compacted);
-        let end = now.first.saturating_add(now.entries.len() as u64);
+        let end = now.end();
         for place in rest {
             let frame = frame(x, place.width);
             x += place.width;
@@ -167,22 +160,15 @@ impl<'c> Log<'c> {
                 );
                 continue;
             }
-            let (entry, struck, is_changed) = change_at(cell, place.from);
-            let Some(shown) = entry.or(struck) else { continue };
-            if is_changed {
+            let entry = now.entry_at(place.from);
+            let change = cell.changes.iter().find(|change| change.index == place.from);
+            let Some(shown) = entry.or(change.and_then(|change| change.struck.as_ref())) else { continue };
+            if change.is_some() {
                 canvas.rect(frame.grown(1.5), 5.5, " fill=\"none\" stroke=\"#ecc94b\" stroke-width=\"2.4\"");
             }
             draw_entry(canvas, shown, frame, entry.is_none(), self.has_terms(place.from));
         }
     }
-}
-
-/// The indices that a cell has or had.
-fn indices(cell: &CardCell) -> impl Iterator<Item = u64> {
-    let [now, was] = [&cell.drawing, &cell.drawing_was].map(|sequence| {
-        sequence.as_ref().map_or(0..0, |it| it.first..it.first.saturating_add(it.entries.len() as u64))
-    });
-    now.clone().chain(was.filter(move |index| !now.contains(index)))
 }
 
 fn total(places: &[Place]) -> f64 {
@@ -231,24 +217,5 @@ fn draw_entry(canvas: &mut Canvas, entry: &CardEntry, frame: Area, is_removed: b
         let tag = Area::around(at(corner.x + 2.0 - width / 2.0, corner.y - 2.5), width, 10.0);
         canvas.rect(tag, 5.0, &format!("{WHITE} stroke=\"{colour}\""));
         canvas.text(tag.centre(), font, &format!("{MIDDLE} fill=\"{colour}\""), &term);
-    }
-}
-
-fn entry_at(sequence: Option<&CardDrawing>, index: u64) -> Option<&CardEntry> {
-    let sequence = sequence?;
-    sequence.entries.get(usize::try_from(index.checked_sub(sequence.first)?).ok()?)
-}
-
-/// The entry at an index, the one that it replaced or that was removed, and whether anything changed there.
-fn change_at(cell: &CardCell, index: u64) -> (Option<&CardEntry>, Option<&CardEntry>, bool) {
-    let (now, was) = (cell.drawing.as_ref(), cell.drawing_was.as_ref().filter(|_| cell.is_changed));
-    let (entry, before) = (entry_at(now, index), entry_at(was, index));
-    let is_comparable = [now, was].iter().all(|sequence| sequence.is_some_and(|sequence| index >= sequence.first));
-    match (entry, before) {
-        _ if !is_comparable || cell.text.is_empty() => (entry, None, false),
-        (Some(now), Some(was)) if (&now.label, now.term) == (&was.label, was.term) => {
-            (entry, None, now.is_committed && !was.is_committed)
-        }
-        _ => (entry, before, entry.is_some() || before.is_some()),
     }
 }

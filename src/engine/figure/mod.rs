@@ -17,6 +17,7 @@ mod card;
 mod cards;
 mod cast;
 mod cluster;
+mod direction;
 mod grid;
 mod log;
 mod picture;

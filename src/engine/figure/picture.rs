@@ -15,16 +15,16 @@ impl Snapshot {
             let label = if label.is_empty() { kind.clone() } else { label };
             CardMessage { kind, label, from, to, fate, fate_frame, ..CardMessage::default() }
         };
-        let mut card = TableCard {
+        let card = TableCard {
             frame: self.frame,
             since: self.frame,
             rows: self.rows.clone(),
             columns: self.columns.clone(),
-            cuts: self.cuts.clone(),
             messages: self.messages.iter().map(message).collect(),
             ..TableCard::default()
         };
-        card.find_sides();
+        let cuts = Vec::from_iter(self.cuts.iter().map(|cut| (&*cut.from, &*cut.to)));
+        let card = card.with_faults(&cuts, &[], &[]).with_picture();
         let width = if style == Style::Inline { 400.0 } else { 480.0 };
         let (canvas, height) = cluster::draw(&card, &Cast::of(std::slice::from_ref(&card)), width, true);
         // A drawing is measured in em, and a card in pixels.

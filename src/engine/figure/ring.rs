@@ -1,9 +1,8 @@
-//! Where a picture puts its nodes: on a ring, clockwise from the bottom left, as the page does. In a partition each side
-//! takes one arc of the ring, and a zigzag runs from a common point through each gap between two arcs.
-
-use std::f64::consts::TAU;
+//! Stretches a card's ring to a picture. In a partition, a zigzag runs from a common point through each gap between two
+//! sides.
 
 use super::canvas::{Area, Point, area, at};
+use crate::lab::card::{self, Seat};
 
 pub(super) const RADIUS_MAX: f64 = 17.0;
 /// The least distance between nodes, in radii, which leaves room for a divide.
@@ -32,29 +31,38 @@ pub(super) struct Region {
 }
 
 impl Ring {
-    /// Lays out `count` nodes on a ring of at least `slots` places. `sides` has each node once. `margin` is
-    /// the space above and below the nodes.
-    pub fn new(count: usize, slots: usize, sides: &[Vec<usize>], size: Point, margin: f64) -> Self {
+    /// `sides` has each of the `count` nodes once. `margin` is the space above and below the nodes.
+    pub fn new(given: &card::Ring, count: usize, sides: &[Vec<usize>], size: Point, margin: f64) -> Self {
+        // A card may come from JSON.
+        let rows = || given.seats.iter().filter_map(|seat| seat.row);
+        let is_whole = rows().count() == count && (0..count).all(|row| rows().any(|other| other == row));
+        let own = card::Ring::of_card(count, count, count, sides);
+        let card::Ring { seats, spare, .. } = if is_whole { given } else { &own };
         let span_y = size.y - 2.0 * (RADIUS_MAX + margin);
         let span_x = (size.x - 2.0 * (RADIUS_MAX + 24.0)).min(span_y.max(100.0) * ASPECT_MAX);
-        let scaled =
-            |unit: Point| at((size.x / 2.0 + unit.x * span_x).round(), (size.y / 2.0 + unit.y * span_y).round());
-        let ring: Vec<Point> = unit_ring(slots.max(count)).into_iter().map(scaled).collect();
-        let closest = ring.windows(2).map(|pair| pair[0].distance(pair[1])).fold(f64::MAX, f64::min);
+        let scaled = |seat: &Seat| {
+            at((size.x / 2.0 + (seat.x - 0.5) * span_x).round(), (size.y / 2.0 + (seat.y - 0.5) * span_y).round())
+        };
+        let ring: Vec<Point> = seats.iter().map(scaled).collect();
+        let all: Vec<Point> = seats.iter().chain(spare).map(scaled).collect();
+        let distances = (0..all.len()).flat_map(|one| all[..one].iter().map(move |other| (one, *other)));
+        let closest = distances.map(|(one, other)| all[one].distance(other)).fold(f64::MAX, f64::min);
         let radius = (closest / PITCH).clamp(1.0, RADIUS_MAX);
-        let mut places = ring[..count].to_vec();
+        let mut places = vec![at(0.0, 0.0); count];
+        // The index of each seat that is taken, and its side.
+        let mut taken = Vec::new();
+        for (index, row) in seats.iter().enumerate().filter_map(|(index, seat)| Some((index, seat.row?))) {
+            places[row] = ring[index];
+            taken.push((index, sides.iter().position(|side| side.contains(&row))));
+        }
         if sides.len() < 2 {
             return Self { radius, places, regions: Vec::new() };
         }
-        let seats = regroup(count, sides);
-        for (seat, place) in seats.iter().zip(&ring) {
-            places[seat.node] = *place;
-        }
-        let firsts: Vec<usize> =
-            (0..count).filter(|it| seats[*it].side != seats[(it + count - 1) % count].side).collect();
+        let starts: Vec<_> = (0..count).filter(|it| taken[*it].1 != taken[(it + count - 1) % count].1).collect();
+        let firsts: Vec<usize> = starts.iter().map(|start| taken[*start].0).collect();
         let divides = divides(&ring, &firsts, radius, size);
         let region = |side: usize| {
-            let first = firsts.iter().position(|seat| seats[*seat].side == side)?;
+            let first = starts.iter().position(|start| taken[*start].1 == Some(side))?;
             let (divide, next) = (&divides[first], &divides[(first + 1) % divides.len()]);
             let corners = corners_between(*divide.last()?, *next.last()?, size);
             let outline = divide.iter().chain(&corners).chain(next.iter().rev()).copied().collect();
@@ -86,51 +94,6 @@ impl Region {
         let crossed = edges.filter(|(a, b)| (a.y > y) != (b.y > y) && x < a.x + (b.x - a.x) * (y - a.y) / (b.y - a.y));
         crossed.count() % 2 == 1
     }
-}
-
-/// Points on a ring whose bounding box is the unit square around the origin. Four start at the top left.
-fn unit_ring(count: usize) -> Vec<Point> {
-    match count {
-        0 | 1 => return vec![at(0.0, 0.0)],
-        2 => return vec![at(-0.5, 0.0), at(0.5, 0.0)],
-        _ => {}
-    }
-    let start = if count == 4 { 1.5 } else { 0.5 };
-    // Rounding hides the differences between platforms' trigonometry.
-    let exact = |value: f64| (value * 1e6).round() / 1e6;
-    let angles = (0..count).map(|index| (index as f64 + start) / count as f64 * TAU);
-    let points: Vec<Point> = angles.map(|angle| at(exact(-angle.sin()), exact(angle.cos()))).collect();
-    let low = points.iter().fold(at(0.0, 0.0), |low, point| at(low.x.min(point.x), low.y.min(point.y)));
-    let high = points.iter().fold(low, |high, point| at(high.x.max(point.x), high.y.max(point.y)));
-    // Three and four nodes would otherwise fill the corners, where the sides have their counts.
-    let width = if count <= 4 { 0.8 } else { 1.0 };
-    let scaled = |point: &Point| {
-        at(((point.x - low.x) / (high.x - low.x) - 0.5) * width, (point.y - low.y) / (high.y - low.y) - 0.5)
-    };
-    points.iter().map(scaled).collect()
-}
-
-struct Seat {
-    node: usize,
-    side: usize,
-}
-
-/// Seats the nodes clockwise so that each side is an arc, and as few as possible move.
-fn regroup(count: usize, sides: &[Vec<usize>]) -> Vec<Seat> {
-    let side_of: Vec<usize> =
-        (0..count).map(|node| sides.iter().position(|side| side.contains(&node)).unwrap_or(0)).collect();
-    let mut arcs = side_of.clone();
-    arcs.sort_unstable();
-    let moving = |turn: usize| (0..count).filter(|node| arcs[(node + turn) % count] != side_of[*node]).collect();
-    let turns = (0..count).map(|turn| (turn, moving(turn)));
-    let (turn, mut waiting): (usize, Vec<usize>) =
-        turns.min_by_key(|(_, moving): &(usize, Vec<usize>)| moving.len()).unwrap_or_default();
-    let seat = |present: usize| {
-        let side = arcs[(present + turn) % count];
-        let newcomer = waiting.iter().position(|node| side_of[*node] == side).filter(|_| side_of[present] != side);
-        Seat { node: newcomer.map_or(present, |place| waiting.remove(place)), side }
-    };
-    (0..count).map(seat).collect()
 }
 
 /// A zigzag through the gap before each of the places `firsts`: the straightest that clear the nodes.
@@ -201,7 +164,8 @@ mod tests {
                 for side_of in [&interleaved as &dyn Fn(usize) -> usize, &lopsided] {
                     let members = |side| (0..count).filter(|node| side_of(*node) == side).collect();
                     let sides: Vec<Vec<usize>> = (0..parts).map(members).collect();
-                    let ring = Ring::new(count, count + count % 2, &sides, at(340.0, 300.0), 12.0);
+                    let seats = card::Ring::of_card(count, count + count % 2, count, &sides);
+                    let ring = Ring::new(&seats, count, &sides, at(340.0, 300.0), 12.0);
                     for (node, place) in ring.places.iter().enumerate() {
                         let regions = (0..parts).filter(|side| ring.regions[*side].contains(*place));
                         assert_eq!(Vec::from_iter(regions), [side_of(node)], "{node} of {sides:?}");

@@ -5,7 +5,7 @@
 
 use serde::Deserialize;
 
-use crate::lab::card::{CardCell, CardColumn, CardLink, CardNode};
+use crate::lab::card::{CardCell, CardColumn, CardNode};
 use crate::view::{Cell, EnvelopeInfo, Frame, Row, StoryLine};
 
 /// A frame, with the messages and the story that led up to it.
@@ -16,7 +16,7 @@ pub struct Snapshot {
     #[serde(default)]
     pub(super) columns: Vec<CardColumn>,
     pub(super) rows: Vec<CardNode>,
-    pub(super) cuts: Vec<CardLink>,
+    pub(super) cuts: Vec<Cut>,
     pub(super) messages: Vec<Message>,
     pub(super) story: Vec<Event>,
 }
@@ -34,6 +34,12 @@ pub(super) struct Message {
     pub fate: String,
     pub fate_frame: Option<usize>,
     pub cause: String,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+pub(super) struct Cut {
+    pub from: String,
+    pub to: String,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -57,6 +63,7 @@ impl Snapshot {
             status: row.status.into(),
             status_was: row.status_was.into(),
             cells: row.cells.iter().map(value).collect(),
+            ..CardNode::default()
         };
         let message = |card: EnvelopeInfo| {
             let EnvelopeInfo { kind, label, words, from, to, sent_frame, fate, fate_frame, cause, .. } = card;
@@ -68,7 +75,7 @@ impl Snapshot {
             frame: frame.frame,
             columns: Vec::new(),
             rows: frame.rows.iter().map(node).collect(),
-            cuts: frame.cuts.iter().map(|cut| CardLink { from: cut.from.clone(), to: cut.to.clone() }).collect(),
+            cuts: frame.cuts.iter().map(|cut| Cut { from: cut.from.clone(), to: cut.to.clone() }).collect(),
             messages: messages.iter().cloned().map(message).collect(),
             story: story.iter().cloned().map(event).collect(),
         }

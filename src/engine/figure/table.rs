@@ -2,6 +2,7 @@
 
 use std::iter::once;
 
+use super::direction::kept_left;
 use super::{escape_html, escape_markdown};
 use crate::lab::card::{CardColumn, CardNode};
 
@@ -132,7 +133,7 @@ impl Field {
         let (sign, now) = (self.sign(), escape_html(self.role.as_deref().unwrap_or(self.now())));
         let is_role_sign = |sign: char| self.role.is_some() && !sign.is_alphanumeric();
         match self.replaced().map(|was| was.trim_start_matches(is_role_sign)) {
-            Some(was) => format!("<td{class}>{sign}<del>{}</del> → <b>{now}</b></td>", escape_html(was)),
+            Some(was) => format!("<td{class}>{sign}<del>{}</del> → <b>{now}</b></td>", escape_html(&kept_left(was))),
             None => format!("<td{class}>{sign}{now}</td>"),
         }
     }
@@ -140,7 +141,7 @@ impl Field {
     fn markdown(&self) -> String {
         let (sign, now) = (self.sign(), escape_markdown(if self.text.is_empty() { "–" } else { &self.text }));
         match &self.was {
-            Some(was) => format!("{sign}{} → **{now}**", escape_markdown(was)),
+            Some(was) => format!("{sign}{} → **{now}**", escape_markdown(&kept_left(was))),
             None if self.is_changed => format!("{sign}**{now}**"),
             None => format!("{sign}{now}"),
         }

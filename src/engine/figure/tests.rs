@@ -50,8 +50,8 @@ fn overwriting_card() -> TableCard {
 }
 
 fn overwrite() -> Snapshot {
-    let TableCard { frame, columns, rows, cuts, .. } = overwriting_card();
-    Snapshot { frame, columns, rows, cuts, messages: Vec::new(), story: Vec::new() }
+    let TableCard { frame, columns, rows, .. } = overwriting_card();
+    Snapshot { frame, columns, rows, cuts: Vec::new(), messages: Vec::new(), story: Vec::new() }
 }
 
 #[test]
@@ -126,8 +126,8 @@ fn a_card_with_any_number_of_nodes_and_wrong_indices_is_drawn() {
             let cards = [TableCard {
                 rows: (0..count).map(node).collect(),
                 sides,
-                columns: vec![CardColumn { title: "Value".into(), kind: "sequence".into() }],
-                shown: vec![ShownColumn { index: 0, rank: 0 }, ShownColumn { index: 9, rank: 0 }],
+                columns: vec![CardColumn { title: "Value".into(), kind: "sequence".into(), ..CardColumn::default() }],
+                shown: vec![ShownColumn::default(), ShownColumn { index: 9, ..ShownColumn::default() }],
                 ..TableCard::default()
             }];
             let figure = Cards::new("", &cards);
@@ -138,4 +138,32 @@ fn a_card_with_any_number_of_nodes_and_wrong_indices_is_drawn() {
             }
         }
     }
+}
+
+#[test]
+fn a_sentence_has_the_direction_of_its_language_whatever_the_nodes_are_called() {
+    let rows = ["a", "אבי"].map(|name| CardNode { name: name.into(), ..CardNode::default() });
+    for (headline, is_right_to_left) in
+        [("הצומת a קורס", true), ("a قائد الآن", true), ("אבי crashes", false), ("1. a, אבי", false)]
+    {
+        let cards = [TableCard { headline: headline.into(), rows: rows.to_vec(), ..TableCard::default() }];
+        let figure = Cards::new("", &cards);
+        assert_eq!(figure.svg().contains(&format!(" direction=\"rtl\">{headline}<")), is_right_to_left, "{headline}");
+        assert_eq!(figure.html().contains(&format!(" dir=\"rtl\"><b>{headline}<")), is_right_to_left, "{headline}");
+    }
+}
+
+#[test]
+fn an_arrow_points_at_the_new_value_between_right_to_left_names() {
+    let cell = CardCell { text: "בני".into(), was: Some("אבי".into()), is_changed: true, ..CardCell::default() };
+    let cards = [TableCard {
+        rows: vec![CardNode { name: "גלי".into(), cells: vec![cell], ..CardNode::default() }],
+        columns: vec![CardColumn { title: "Host".into(), kind: "node".into(), ..CardColumn::default() }],
+        shown: vec![ShownColumn::default()],
+        ..TableCard::default()
+    }];
+    let figure = Cards::new("", &cards);
+    assert!(figure.svg().contains("אבי\u{200e}→בני"), "{}", figure.svg());
+    assert!(figure.html().contains("אבי\u{200e}</del> → <b>בני"), "{}", figure.html());
+    assert!(figure.markdown().contains("אבי\u{200e} → **בני"), "{}", figure.markdown());
 }

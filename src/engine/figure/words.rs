@@ -1,5 +1,6 @@
 //! What a card draws, in words: for Markdown, the terminal, screen readers and the text alternative of an image.
 
+use super::direction::kept_left;
 use crate::lab::card::{CardMessage, TableCard};
 
 /// Messages of one label are only counted if there are more than this.
@@ -14,7 +15,10 @@ pub(super) fn messages_in_words(messages: &[&CardMessage]) -> String {
             None => groups.push(vec![message]),
         }
     }
-    let link = |it: &&CardMessage| format!("{} → {}{}", it.from, it.to, if it.fate == "lost" { " lost" } else { "" });
+    let link = |it: &&CardMessage| {
+        let fate = if it.fate == "lost" { " lost" } else { "" };
+        format!("{} → {}{fate}", kept_left(&it.from), kept_left(&it.to))
+    };
     let described = |group: &Vec<&CardMessage>| {
         let links = match group.iter().filter(|it| it.fate == "lost").count() {
             _ if group.len() <= LISTED_MAX => Vec::from_iter(group.iter().map(link)).join(", "),

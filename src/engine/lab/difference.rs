@@ -1,5 +1,5 @@
 //! Finds where the nodes' sequences first differ, so that a text table can show that part of a long log.
-//! `www/viewer/parts/sequence.js` does the same for the page.
+//! `card/logs.rs` finds the focus of a card, which also depends on what has changed.
 
 use super::drawings::{draw, typed_columns};
 use crate::collections::SortedMap;

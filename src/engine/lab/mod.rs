@@ -22,6 +22,7 @@ mod query;
 mod query_syntax;
 mod remote_calls;
 mod requests;
+pub mod saved;
 mod session;
 #[cfg(all(test, feature = "typescript"))]
 mod shapes;
@@ -48,7 +49,6 @@ use crate::scenario::real_time;
 use crate::view::{Appearance, Diagram, MessageStyle, RowDrawings};
 use crate::view::{Choice, EnvelopeInfo, Frame, Grid, KeyMoment, LabStatus, Listing, Mark, Setup, StoryLine};
 
-pub use crate::check::shrink;
 pub use crate::explanation::RequestWitness;
 pub use crate::explanation::statement as chain_statement;
 pub use crate::explanation::step as failure_step;
@@ -67,7 +67,7 @@ pub use remote_calls::WorkerCommand;
 pub use requests::{RequestState, ShownRequest, ShownRequests};
 pub use session::{Limits, Progress};
 pub use table_lint::{check_stories, misplaced_tables, spare_lines_of_tables};
-pub use written::{WrittenTable, written_tables};
+pub use written::{TableSearch, WrittenTable, written_tables};
 
 /// The checker without type parameters: a search for a counterexample, the alternatives at a frame, or what nodes know.
 pub mod checker {
@@ -123,6 +123,9 @@ pub trait Lab {
     /// The current position, and the branches.
     fn status(&mut self) -> LabStatus;
 
+    /// How many nodes have started by the end of the current branch.
+    fn node_count(&self) -> usize;
+
     /// The current frame, diffed against frame `since` or else the previous one.
     fn frame(&mut self, since: Option<usize>) -> Frame;
 
@@ -169,7 +172,12 @@ pub trait Lab {
 
     /// The tables that the script writes for its own run. Each call plays that run.
     fn written_tables(&self) -> Result<Vec<WrittenTable>, Diagnostic> {
-        Ok(Vec::new())
+        self.search_tables().finish()
+    }
+
+    /// Starts the same search, for a caller that must not block.
+    fn search_tables(&self) -> TableSearch {
+        TableSearch::empty()
     }
 
     /// How the cluster is at a frame of the current branch, if its protocol says so.
@@ -391,11 +399,6 @@ pub trait Lab {
         false
     }
 
-    /// Checks an action line at the current frame, and returns its canonical form, with names in place of roles.
-    fn resolve(&self, _line: &str) -> Result<String, Diagnostic> {
-        Err(Diagnostic::plain(READ_ONLY))
-    }
-
     /// How the run's script plays in real time, with the user's changes up to the current frame.
     fn real_time_plan(&self) -> Result<real_time::Plan, Diagnostic> {
         Err(Diagnostic::plain(READ_ONLY))
@@ -415,6 +418,10 @@ pub trait Lab {
     /// therefore provisional after [`run`](Self::run) has returned [`Progress::Events`] for a limit of one event or
     /// more, or [`Progress::Waiting`]. To confirm them, run with a limit of 0 events for as long as that is waiting.
     fn run_ahead(&mut self) {}
+
+    /// Lets a long jump go on without the workers, which take several times as long as the steps themselves. They end
+    /// after 2,000 steps without an action or a stop at a time limit, and start again with the next one.
+    fn spare_workers(&mut self) {}
 
     /// Takes the pending commands for the workers. Each is returned once.
     fn take_commands(&mut self) -> Vec<WorkerCommand> {

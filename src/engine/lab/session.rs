@@ -2,7 +2,7 @@
 //!
 //! The page takes every step itself, and the node's worker must arrive at the same result. By default the page waits
 //! for the worker before each step. If it runs ahead instead, the unconfirmed frames are always the last of one branch,
-//! and a failed worker rolls that branch back to its first unconfirmed step.
+//! and a failed worker rolls that branch back to its first unconfirmed step. A long jump can leave the workers out.
 
 use std::collections::VecDeque;
 use std::mem::{replace, take};
@@ -24,6 +24,8 @@ use crate::world::{Action, CrashCause, NodeInput, Step, World};
 const NOTICES_MAX: usize = 20;
 /// The minimum number of frames evaluated per call while catching up, even if `events_max` is lower.
 const CATCH_UP_MIN: usize = 256;
+/// After so many steps without a stop, nobody is watching them, and the workers can be spared.
+pub(super) const JUMP_STEPS: usize = 2_000;
 
 /// The notice for a run that has reached the maximum duration.
 const TIME_LIMIT_NOTICE: &str = "The run has reached its limit of one simulated year.";
@@ -70,6 +72,9 @@ pub struct Session<P: Presentation> {
     remote: Option<Remote<P>>,
     /// Whether a step is taken without waiting for its worker.
     is_running_ahead: bool,
+    spares_workers: bool,
+    /// The number of steps since the last action, or since the run last stopped for another reason than its event limit.
+    jump_steps: usize,
     /// The position that the remote nodes' states correspond to.
     remote_position: Position,
     /// The action whose step a worker was asked to take before the page, with its time.
@@ -97,6 +102,8 @@ impl<P: Presentation> Session<P> {
             notices: Vec::new(),
             remote: write_call.map(Remote::new),
             is_running_ahead: false,
+            spares_workers: false,
+            jump_steps: 0,
             remote_position,
             asked: None,
             progress: vec![progress],
@@ -183,6 +190,7 @@ impl<P: Presentation> Session<P> {
                 self.pending_actions.push_front(pending);
                 return Ok(Progress::Waiting);
             }
+            self.jump_steps = 0;
             let (shown, position) = (self.timeline.position(), pending.position);
             self.timeline.go(position).map_err(plain)?;
             let is_failure = matches!(pending.action, Action::Crash { cause: CrashCause::WorkerFailed, .. });
@@ -227,12 +235,16 @@ impl<P: Presentation> Session<P> {
                 if !self.is_confirmed() {
                     return Ok(Progress::Waiting);
                 }
+                if progress != Progress::Waiting {
+                    self.jump_steps = 0;
+                }
                 if let Some(run_ms) = self.scenario.run_ms.filter(|run_ms| limits.until_ms >= *run_ms) {
                     self.progress[end.branch].close(&self.timeline, self.timeline.world().now_ms() <= run_ms);
                 }
                 return Ok(progress);
             }
             self.taken += 1;
+            self.jump_steps += 1;
             if self.is_found() {
                 if self.is_confirmed() {
                     return Ok(Progress::Found);
@@ -250,6 +262,11 @@ impl<P: Presentation> Session<P> {
     /// Takes steps without waiting for their workers from now on.
     pub fn run_ahead(&mut self) {
         self.is_running_ahead = true;
+    }
+
+    /// Takes the later steps of each long jump without the workers from now on.
+    pub fn spare_workers(&mut self) {
+        self.spares_workers = true;
     }
 
     /// Takes the pending commands for the workers.
@@ -332,6 +349,10 @@ impl<P: Presentation> Session<P> {
         self.remote.as_ref().is_none_or(Remote::is_confirmed)
     }
 
+    fn is_jumping(&self) -> bool {
+        self.spares_workers && self.jump_steps >= JUMP_STEPS
+    }
+
     /// Discards the frames of the current branch after `frame`, and all that was derived from them.
     fn roll_back(&mut self, frame: usize) {
         self.timeline.truncate(frame);
@@ -356,8 +377,11 @@ impl<P: Presentation> Session<P> {
 
     /// Applies the next action at the end of the branch, or returns why there is none.
     fn take_next(&mut self, until_ms: u64) -> Result<Option<Progress>, Diagnostic> {
-        if self.remote.as_ref().is_some_and(Remote::is_blocked) {
+        if self.remote.as_ref().is_some_and(Remote::is_blocked) || (self.is_jumping() && !self.is_confirmed()) {
             return Ok(Some(Progress::Waiting));
+        }
+        if self.is_jumping() && self.jump_steps == JUMP_STEPS {
+            self.rest();
         }
         let (at_ms, action, line) = loop {
             let progress = &mut self.progress[self.timeline.position().branch];
@@ -365,6 +389,8 @@ impl<P: Presentation> Session<P> {
                 Ok(Next::End) => return Ok(Some(Progress::Quiet)),
                 Ok(Next::Event(event)) => break (event.due_ms, event.action, None),
                 Ok(Next::PlannedAction { at_ms, action, line }) => break (at_ms, action, Some(line)),
+                // A user's action may still make it possible, and a replay would not have skipped it.
+                Err(_) if progress.plan.is_offered_after(&self.scenario, until_ms) => return Ok(Some(Progress::Time)),
                 // A rollback could make the action possible after all.
                 Err(_) if self.remote.as_ref().is_some_and(|remote| !remote.is_confirmed()) => {
                     return Ok(Some(Progress::Waiting));
@@ -393,7 +419,7 @@ impl<P: Presentation> Session<P> {
     /// Applies an action at the current position. Returns `false`, with nothing changed, if the node's worker has to
     /// reply first.
     fn take(&mut self, at_ms: u64, action: Action<P>, line: Option<Line>) -> Result<bool, Diagnostic> {
-        if self.remote.is_none() {
+        if self.remote.is_none() || self.is_jumping() {
             self.timeline.push(at_ms, action, line).map_err(plain)?;
         } else if !self.take_with_workers(at_ms, action, line)? {
             return Ok(false);

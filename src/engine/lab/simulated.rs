@@ -11,7 +11,7 @@ use super::listing::{compare, fill_sheet};
 use super::session::{Limits, Progress, Session};
 use super::stored::BareTable;
 use super::words::{explain, mark_word};
-use super::written::{WrittenTable, written_tables};
+use super::written::TableSearch;
 use super::{Caption, Explainer, Found, Health, Job, Lab, MarkLabel, ShownRequests, Unit, VERSION, WorkerCommand};
 use super::{caption, frame, messages, node_id};
 use crate::erased::Erased;
@@ -160,6 +160,10 @@ impl Lab for SimulatedLab {
             outcome: self.outcome(position.branch),
             notices: self.session.notices.clone(),
         }
+    }
+
+    fn node_count(&self) -> usize {
+        self.session.timeline.branch().roster().len()
     }
 
     fn frame(&mut self, since: Option<usize>) -> Frame {
@@ -438,8 +442,8 @@ impl Lab for SimulatedLab {
         frames
     }
 
-    fn written_tables(&self) -> Result<Vec<WrittenTable>, Diagnostic> {
-        written_tables(&self.session.scenario, self.seed)
+    fn search_tables(&self) -> TableSearch {
+        TableSearch::new(&self.session.scenario, self.seed)
     }
 
     fn health(&self, frame: usize) -> Option<Health> {
@@ -539,13 +543,6 @@ impl Lab for SimulatedLab {
         world.is_recorded() || (world.frame() == 0 && self.session.scenario.has_recording())
     }
 
-    fn resolve(&self, line: &str) -> Result<String, Diagnostic> {
-        let world = self.session.timeline.world();
-        let action = self.session.scenario.read_line(world, line)?;
-        world.check(&action).map_err(super::session::plain)?;
-        Ok(write_action(world, &action))
-    }
-
     fn real_time_plan(&self) -> Result<real_time::Plan, Diagnostic> {
         self.session.scenario.real_time_plan(&self.session.timeline)
     }
@@ -556,6 +553,10 @@ impl Lab for SimulatedLab {
 
     fn run_ahead(&mut self) {
         self.session.run_ahead();
+    }
+
+    fn spare_workers(&mut self) {
+        self.session.spare_workers();
     }
 
     fn take_commands(&mut self) -> Vec<WorkerCommand> {

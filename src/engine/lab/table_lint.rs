@@ -1,7 +1,9 @@
 //! Checks of a script's tables for the editor and the command line. The protocols' wasm modules do not contain them.
 
+use std::task::Poll;
+
 use super::when::When;
-use super::written::{story_tables, written_tables};
+use super::written::{TableSearch, written_tables};
 use crate::node::Roster;
 use crate::scenario::{Diagnostic, Scenario, nearest_word, read_with};
 
@@ -92,7 +94,8 @@ pub fn spare_lines_of_tables(scenario: &Scenario, script: &str, seed: u64, redun
 fn shown(scenario: &Scenario, seed: u64) -> Option<Vec<Vec<String>>> {
     let mut texts = Vec::new();
     for story in scenario.stories() {
-        texts.extend(story_tables(&story, seed).ok()?.into_iter().map(|found| found.texts));
+        let Ok(Poll::Ready(found)) = TableSearch::new(&story, seed).poll(usize::MAX) else { return None };
+        texts.extend(found.into_iter().map(|found| found.texts));
     }
     Some(texts)
 }

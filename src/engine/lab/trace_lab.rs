@@ -282,6 +282,10 @@ impl Lab for TraceLab {
         }
     }
 
+    fn node_count(&self) -> usize {
+        self.trace.rows.len()
+    }
+
     fn frame(&mut self, since: Option<usize>) -> Frame {
         let at = self.shown;
         let since = since.unwrap_or(at.saturating_sub(1)).min(at);

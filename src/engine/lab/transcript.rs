@@ -2,7 +2,7 @@
 
 use super::active_faults::active_faults;
 use super::caption;
-use super::card::{CardFault, CardLink, CardNode, CardSetting, TableCard};
+use super::card::{CardNode, TableCard};
 pub use super::difference::Difference;
 use super::difference::differences;
 use super::frame::{Contents, contents, cuts, params, rows};
@@ -179,17 +179,10 @@ impl Iterator for Transcript<'_> {
 
 fn fault_sentences(scenario: &Scenario, world: &World<Erased>, rows: &[Row]) -> Vec<String> {
     let node = |row: &Row| CardNode { name: row.name.clone(), status: row.status.to_owned(), ..CardNode::default() };
-    let faults = active_faults(scenario, world).into_iter();
-    let network = params(&world.network().options).into_iter();
-    let mut card = TableCard {
-        rows: rows.iter().map(node).collect(),
-        cuts: cuts(world).into_iter().map(|cut| CardLink { from: cut.from, to: cut.to }).collect(),
-        active_faults: faults.map(|it| CardFault { words: it.words, undo: it.undo, node: it.node }).collect(),
-        network: network.map(|it| CardSetting { id: it.id.to_owned(), value: it.value }).collect(),
-        ..TableCard::default()
-    };
-    card.find_sides();
-    card.faults()
+    let cuts = cuts(world);
+    let cuts: Vec<(&str, &str)> = cuts.iter().map(|cut| (&*cut.from, &*cut.to)).collect();
+    let card = TableCard { rows: rows.iter().map(node).collect(), ..TableCard::default() };
+    card.with_faults(&cuts, &active_faults(scenario, world), &params(&world.network().options)).faults()
 }
 
 /// The health of a run for its first `limit` key frames, to which it adds each change of status.

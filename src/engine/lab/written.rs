@@ -5,6 +5,10 @@
 //!
 //! A broken story begins with the tables of the working one, for as long as both runs show the same in them.
 
+use std::future::poll_fn;
+use std::pin::Pin;
+use std::task::{Context, Poll, Waker};
+
 use serde::Serialize;
 
 use super::frame::{contents, cuts};
@@ -17,7 +21,7 @@ use crate::node::{NodeId, write_duration_ms};
 use crate::scenario::{Diagnostic, PlannedTable, Run, Scenario, TableTime, envelope_kind};
 use crate::timeline::Cursor;
 
-/// The search blocks the page that opens the script, so it gives up after this many frames.
+/// Nothing is shown until the search has ended, so it gives up after this many frames.
 const FRAMES_MAX: usize = 50_000;
 /// A phrase that is not found costs a whole run. After this many, all words are read loosely.
 const RETRIES_MAX: usize = 4;
@@ -54,7 +58,59 @@ pub struct WrittenTable {
 /// A `when` line is invalid or never true, or a `show` line matches no message. If an action before that table is
 /// impossible, the error is about the action.
 pub fn written_tables(scenario: &Scenario, seed: u64) -> Result<Vec<WrittenTable>, Diagnostic> {
-    Ok(story_tables(scenario, seed)?.into_iter().map(|found| found.table).collect())
+    TableSearch::new(scenario, seed).finish()
+}
+
+/// The search of [`written_tables`], which can be interrupted after each step that it plays.
+pub struct TableSearch(Pin<Box<dyn Future<Output = Result<Vec<Found>, Diagnostic>>>>);
+
+impl TableSearch {
+    pub(super) fn new(scenario: &Scenario, seed: u64) -> Self {
+        if scenario.tables.is_empty() {
+            return Self::empty();
+        }
+        Self(Box::pin(story_tables(scenario.clone(), seed)))
+    }
+
+    pub(super) fn empty() -> Self {
+        Self(Box::pin(async { Ok(Vec::new()) }))
+    }
+
+    /// Plays at most so many steps. It must not be called again once it has returned the tables or an error.
+    ///
+    /// # Errors
+    /// As [`written_tables`].
+    pub fn advance(&mut self, steps_max: usize) -> Result<Poll<Vec<WrittenTable>>, Diagnostic> {
+        Ok(self.poll(steps_max)?.map(|found| found.into_iter().map(|found| found.table).collect()))
+    }
+
+    /// Searches to the end.
+    ///
+    /// # Errors
+    /// As [`written_tables`].
+    pub fn finish(mut self) -> Result<Vec<WrittenTable>, Diagnostic> {
+        loop {
+            if let Poll::Ready(tables) = self.advance(usize::MAX)? {
+                return Ok(tables);
+            }
+        }
+    }
+
+    /// As [`advance`](Self::advance), with what each table shows.
+    pub(super) fn poll(&mut self, steps_max: usize) -> Result<Poll<Vec<Found>>, Diagnostic> {
+        for _ in 0..steps_max {
+            if let Poll::Ready(found) = self.0.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+                return found.map(Poll::Ready);
+            }
+        }
+        Ok(Poll::Pending)
+    }
+}
+
+/// Returns to [`TableSearch::poll`] once.
+fn pause() -> impl Future<Output = ()> {
+    let mut has_paused = false;
+    poll_fn(move |_| if std::mem::replace(&mut has_paused, true) { Poll::Ready(()) } else { Poll::Pending })
 }
 
 /// A table, and what it shows of the run.
@@ -65,8 +121,8 @@ pub(super) struct Found {
     now_ms: u64,
 }
 
-/// As [`written_tables`].
-pub(super) fn story_tables(scenario: &Scenario, seed: u64) -> Result<Vec<Found>, Diagnostic> {
+async fn story_tables(scenario: Scenario, seed: u64) -> Result<Vec<Found>, Diagnostic> {
+    let scenario = &scenario;
     let without = scenario.story_without();
     let (mut shared, mut own) = (Vec::new(), Vec::new());
     for table in &scenario.tables {
@@ -77,29 +133,29 @@ pub(super) fn story_tables(scenario: &Scenario, seed: u64) -> Result<Vec<Found>,
         }
     }
     if !shared.is_empty() {
-        let first = find_somehow(scenario, seed, own[..1].to_vec())?[0].table.frame;
-        let working = find_somehow(&scenario.with_rules(without, true), seed, shared.clone())?;
+        let first = find_somehow(scenario, seed, own[..1].to_vec()).await?[0].table.frame;
+        let working = find_somehow(&scenario.with_rules(without, true), seed, shared.clone()).await?;
         let mut broken = Vec::new();
         // A moment that never comes is just one more way in which the runs differ.
-        let _ = find_tables(scenario, seed, shared.clone(), &mut broken);
+        let _ = find_tables(scenario, seed, shared.clone(), &mut broken).await;
         let is_kept = |(broken, working): &(&Found, &Found)| {
             broken.table.frame < first && broken.now_ms == working.now_ms && broken.texts == working.texts
         };
         shared.truncate(broken.iter().zip(&working).take_while(is_kept).count());
     }
     shared.append(&mut own);
-    find_somehow(scenario, seed, shared)
+    find_somehow(scenario, seed, shared).await
 }
 
 /// Finds the tables, and reads words loosely where it has to.
-fn find_somehow(scenario: &Scenario, seed: u64, mut whens: Vec<When<'_>>) -> Result<Vec<Found>, Diagnostic> {
+async fn find_somehow(scenario: &Scenario, seed: u64, mut whens: Vec<When<'_>>) -> Result<Vec<Found>, Diagnostic> {
     if whens.is_empty() {
         return Ok(Vec::new());
     }
     let mut retries = 0;
     let error = loop {
         let mut written = Vec::new();
-        let Err(error) = find_tables(scenario, seed, whens.clone(), &mut written) else { return Ok(written) };
+        let Err(error) = find_tables(scenario, seed, whens.clone(), &mut written).await else { return Ok(written) };
         let missed = &mut whens[written.len()];
         if retries == RETRIES_MAX || missed.is_loose || !missed.has_words() || missed.time().is_some() {
             break error;
@@ -115,18 +171,18 @@ fn find_somehow(scenario: &Scenario, seed: u64, mut whens: Vec<When<'_>>) -> Res
         when.is_loose = true;
     }
     let mut written = Vec::new();
-    find_tables(scenario, seed, whens, &mut written).map(|()| written).map_err(|_| error)
+    find_tables(scenario, seed, whens, &mut written).await.map(|()| written).map_err(|_| error)
 }
 
 /// Plays the script once, and appends each table that it finds. An error is about the next one.
-fn find_tables(
+async fn find_tables(
     scenario: &Scenario,
     seed: u64,
     whens: Vec<When<'_>>,
     written: &mut Vec<Found>,
 ) -> Result<(), Diagnostic> {
     let mut run = Run::<Erased>::new(scenario, seed)?;
-    let found = find_in_run(scenario, &mut run, whens, written);
+    let found = find_in_run(scenario, &mut run, whens, written).await;
     found.map_err(|error| impossible_action(scenario, &run).unwrap_or(error))
 }
 
@@ -136,7 +192,7 @@ fn impossible_action(scenario: &Scenario, run: &Run<'_, Erased>) -> Option<Diagn
     run.first_skipped().filter(|_| scenario.story_without().is_empty()).cloned()
 }
 
-fn find_in_run(
+async fn find_in_run(
     scenario: &Scenario,
     run: &mut Run<'_, Erased>,
     mut whens: Vec<When<'_>>,
@@ -192,6 +248,7 @@ fn find_in_run(
             for when in &mut whens[index..] {
                 when.see(run.here());
             }
+            pause().await;
         }
         let frame = run.here().position().frame;
         if frame == since {

@@ -156,7 +156,7 @@ pub fn counted_steps(script: &str) -> Option<CountedSteps> {
     Some(CountedSteps { count: exact.unwrap_or(0), line: first.number })
 }
 
-/// The frame from which a link's script has its sender's actions. `www/run/time/marks.js` writes that last line.
+/// The frame from which a link's script has its sender's actions. `www/lab/run/time/marks.js` writes that last line.
 pub(crate) fn changed_from(script: &str) -> Option<u32> {
     u32::try_from(number_after(script.lines().next_back()?, "# Changed by hand from frame ")?).ok()
 }

@@ -1,5 +1,5 @@
 //! What a real-time cluster needs of a script, as data, so that the page interprets no line itself.
-//! `www/engine/orders.js` has the same shapes.
+//! `www/lab/engine/orders.js` has the same shapes.
 
 use serde::Serialize;
 

@@ -131,6 +131,11 @@ impl ScriptCursor {
         }
     }
 
+    /// Whether the action that [`next`](Self::next) returned or failed on is scheduled for a later time than this.
+    pub fn is_offered_after(&self, scenario: &Scenario, time_ms: u64) -> bool {
+        self.offered(scenario).is_some_and(|planned| matches!(planned.at, At::Time(at_ms) if at_ms > time_ms))
+    }
+
     /// The time of the next action that is scheduled by time.
     pub fn next_ms<P: Presentation>(&self, scenario: &Scenario, timeline: &Timeline<P>) -> Option<u64> {
         scenario.timed.get(self.timed_next(scenario, timeline)).map(PlannedAction::time_ms)

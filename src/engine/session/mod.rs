@@ -7,7 +7,7 @@
 //! | [`Find`] | `find`, the page's checker | the checker |
 //! | [`Check`] | `check` | the exhaustive search of a script's `check` line |
 //! | [`Sampled`] | `swarm`, `sweep`, `merge` | runs that the caller plays, on any number of threads or machines |
-//! | [`Faults`] | the page's *Random faults* | runs that the page plays, in any core |
+//! | [`Faults`] | the page's *Random faults* | replays of the shown run, played by a [`FaultSearch`] |
 //!
 //! A preset only gathers [`Findings`]. It is a type parameter, so that a wasm module links only those that it uses. The
 //! session reads no clock of its own.
@@ -26,7 +26,7 @@ pub use crate::timed::Verdict;
 pub use batch::Batch;
 pub use check::Check;
 pub use conclusion::{Conclusion, Findings};
-pub use faults::{FaultPhase, Faults, ObservedProperty, ObservedRun};
+pub use faults::{FaultFailure, FaultFindings, FaultRequest, FaultRun, FaultSearch, FaultTask, Faults, MinimalFaults};
 pub use find::Find;
 pub use sampled::Sampled;
 pub use test::Test;

@@ -1,4 +1,4 @@
-//! The screens of the tours: each chapter where it opens, and after its button. This follows `www/run/guides/tour.js`, and
+//! The screens of the tours: each chapter where it opens, and after its button. This follows `www/lab/run/guides/tour.js`, and
 //! `xtask/build/tours.mjs` describes the files.
 
 use consensus_lab::lab::{Lab, Limits, Unit};

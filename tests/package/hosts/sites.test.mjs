@@ -13,10 +13,9 @@ import { poll } from '../../support/poll.mjs';
 
 process.env['ASTRO_TELEMETRY_DISABLED'] = '1';
 
+/** These two have different Markdown processors. */
 const ASTRO_5 = { astro: '5.18.2', '@astrojs/starlight': '0.37.7' };
-/** Astro 7 has another Markdown processor, and needs Node.js 22. */
-const NEWEST_ASTRO =
-  Number.parseInt(process.versions.node, 10) >= 22 ? { astro: '7.5.3', '@astrojs/starlight': '0.43.3' } : ASTRO_5;
+const ASTRO_7 = { astro: '7.5.8', '@astrojs/starlight': '0.43.3' };
 const IMPORTS = "import 'consensus-lab'; import 'consensus-lab/embed.css';";
 
 /**
@@ -90,7 +89,7 @@ export default { base: '${base}', integrations: [astroLab()] };`,
     }),
   },
   Starlight: {
-    tools: NEWEST_ASTRO,
+    tools: ASTRO_7,
     line: 'astro build',
     page: 'src/content/docs/index.md',
     files: (base) => ({

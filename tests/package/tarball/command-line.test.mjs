@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
@@ -256,4 +256,32 @@ console.log(block.value);`;
   assert.match(html, /<consensus-lab .*<th scope="row">Jean</s);
   const shipped = draw.replace('./markdown.mjs', 'consensus-lab/markdown');
   assert.equal(await succeed(['node', '--input-type=module', '--eval', shipped], { cwd, env: withoutRust() }), html);
+});
+
+test('the Markdown adapter starts the program once, again after an error, and reads an edited plug-in', async () => {
+  const cwd = await workplace();
+  const counter = path.join(cwd, 'count.cjs');
+  writeFileSync(counter, "require('node:fs').appendFileSync(__dirname + '/starts.txt', process.argv[2] + ' ');");
+  const build = `import { writeFileSync } from 'node:fs';
+import { remarkLab } from 'consensus-lab/markdown';
+process.env.NODE_OPTIONS = ${JSON.stringify(`--require ${JSON.stringify(counter)}`)};
+function draw(meta, value) {
+  const block = { type: 'code', lang: 'consensus-lab', meta, value };
+  remarkLab()({ children: [block] }, { path: 'chapter.md' });
+  return block.value;
+}
+for (const level of [41, 42, 43]) {
+  writeFileSync('level.js', 'export default { name: "mine", init: () => ({ level: ' + level + ' }) };');
+  console.log(/<td[^>]*>(4\\d)</.exec(draw('plugin=level.js at=end', 'protocol mine\\nnodes a b\\nrun 1s'))[1]);
+}
+try {
+  draw('', 'protocol raft\\nnods a');
+} catch ({ message }) {
+  console.log(message.split(' ')[0]);
+}
+console.log(draw('', 'protocol raft\\nnodes a b\\nrun 1s').includes('<consensus-lab '));`;
+  const printed = await succeed(['node', '--input-type=module', '--eval', build], { cwd, env: withoutRust() });
+  assert.deepEqual(printed.trim().split(/\s+/), ['41', '42', '43', 'chapter.md:3:', 'true']);
+  const starts = readFileSync(path.join(cwd, 'starts.txt'), 'utf8').match(/render/g);
+  assert.equal(starts.length, 2);
 });

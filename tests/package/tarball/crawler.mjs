@@ -1,7 +1,7 @@
 // Follows every address of a served lab that stays on its origin: in pages, style sheets and scripts. Other origins are
 // never requested. Pages are parsed by the browser but not opened, so a crawl runs no script and draws nothing.
 
-import { isLink, readLink } from '../../../www/run/saved/link.js';
+import { isLink, readLink } from '../../../www/lab/run/saved/link.js';
 import { allHomes } from '../../../xtask/build/homes.mjs';
 import { publishedAddresses } from '../../support/addresses.mjs';
 

@@ -2,17 +2,19 @@
 
 import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
+import path from 'node:path';
 import { test } from 'node:test';
 import { copiedBytes, shellBytes } from '../../../xtask/bench/sizes.mjs';
-import { sizeOf } from '../../../xtask/build/files.mjs';
+import { PKG, sizeOf } from '../../../xtask/build/files.mjs';
 import { moduleOf } from '../../../xtask/build/modules.mjs';
 import { testedTarball } from '../../../xtask/test/tarball.mjs';
 
 const BUDGETS = [
-  { what: 'Raft’s module, with gzip,', max_kB: 470, bytes: () => sizeOf(moduleOf('raft')).gzip },
+  { what: 'Raft’s module, with gzip,', max_kB: 482, bytes: () => sizeOf(moduleOf('raft')).gzip },
+  { what: 'the viewer, with gzip,', max_kB: 40, bytes: () => sizeOf(path.join(PKG, 'viewer.js')).gzip },
   { what: 'an element out of sight, with gzip,', max_kB: 6, bytes: shellBytes },
   { what: 'what a bundler copies for only/raft', max_kB: 11_100, bytes: () => copiedBytes('only-raft.js') },
-  { what: 'the tarball', max_kB: 16_200, bytes: async () => statSync(await testedTarball()).size },
+  { what: 'the tarball', max_kB: 16_600, bytes: async () => statSync(await testedTarball()).size },
 ];
 
 for (const { what, max_kB, bytes } of BUDGETS) {

@@ -4,7 +4,7 @@
 //   npm run test:access
 
 import assert from 'node:assert/strict';
-import { VIEWS } from '../../../www/element/layout.js';
+import { VIEWS } from '../../../www/lab/element/layout.js';
 import { BUDGETS, SMALL } from '../../support/browser/budgets.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {

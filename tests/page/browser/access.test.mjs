@@ -37,7 +37,7 @@ async function setStage(page) {
   await pauseLed(page);
   await ask(page, async (element) => {
     await element.pause();
-    const lab = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab);
+    const lab = /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab);
     const [one, two] = lab.frame().rows.map((row) => row.name);
     await element.act(`cut ${one} -> ${two}`);
     await lab.advance({ untilMs: lab.status().endMs + 3000, eventsMax: 10_000 });

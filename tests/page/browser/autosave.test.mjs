@@ -29,7 +29,7 @@ import { poll } from '../../support/poll.mjs';
 /** The state of the shown run that must survive a reload. @param {Page} page */
 function placeOf(page) {
   return ask(page, (element) => {
-    const lab = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab);
+    const lab = /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab);
     const { branch, frame, branches } = lab.status();
     return {
       protocol: lab.setup.protocol.key,
@@ -52,7 +52,7 @@ function placeOf(page) {
 async function actByHand(page) {
   await ask(page, async (element) => {
     await element.pause();
-    const lab = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab);
+    const lab = /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab);
     await lab.advance({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax: 20 });
     await element.seek(Number.MAX_SAFE_INTEGER);
     const [one, other] = lab.frame().rows.map((row) => row.name);
@@ -225,8 +225,8 @@ eachBrowser('a saved run that diverges opens, reports where, and keeps the origi
   const run = await untilStored(page);
   await page.goto(`${url}/tests/data/pages/blank.html`);
   const forged = await page.evaluate(async (text) => {
-    const { readRecord, writeRecord } = /** @type {typeof import('../../../www/run/saved/record.js')} */ (
-      await import(/** @type {any} */ ('/www/run/saved/record.js'))
+    const { readRecord, writeRecord } = /** @type {typeof import('../../../www/lab/run/saved/record.js')} */ (
+      await import(/** @type {any} */ ('/www/lab/run/saved/record.js'))
     );
     const reading = readRecord(text);
     const written = 'record' in reading ? writeRecord({ ...reading.record, fingerprint: '00000000' }) : reading;

@@ -82,7 +82,7 @@ eachBrowser.short(
     await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
     await settle(page);
     const broken = await ask(page, async (element) => {
-      const status = await /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab).finish();
+      const status = await /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab).finish();
       return status.outcome.status;
     });
     assert.equal(broken, 'broken');
@@ -105,14 +105,14 @@ eachBrowser.short(
 );
 
 eachBrowser.slow('a counterexample can be compared with the fixed run and turned into a mission', async ({ open }) => {
-  const page = await openPanel(open, 'vote_once');
-  await page.select('#checker-from', 'paper');
+  const page = await openPanel(open, 'vote_once', 'protocol raft\nnodes a b c\nrules ladder paper -vote_once\nrun 1s');
   await search(page);
   await page.locator('.checker-buttons button:nth-child(2)').click();
   await until(page, (element) => (element.lab?.status().branches.length ?? 0) > 1);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts [aria-current]'));
   await poll(() => textOf(page, '.compare h3')).equal('6 steps violate Election safety');
-  await poll(() => textsOf(page, '.compare-place')).deepEqual(Array(2).fill('Step 5 · first difference'));
+  await poll(() => textsOf(page, '.compare-place')).deepEqual(Array(2).fill('First difference'));
+  await poll(() => textOf(page, '.compare-card')).match(/Step 5/);
   await poll(() => textsOf(page, '.place > span')).deepEqual(['Step 5', 'of 6']);
   await poll(() => textOf(page, '.differences')).match(/Searched[\d,]+ states.*Search limitstimers: \d/);
   await poll(() => textsOf(page, '.compare .caption .sentence')).satisfies(([off, on]) => {

@@ -71,7 +71,7 @@ eachBrowser(
   async (scene) => {
     const { page, build } = await openWhileCompiling(scene, 'checker');
     const known = ask(page, async () => {
-      const { startSearch } = await import(/** @type {string} */ ('/www/engine/checker.js'));
+      const { startSearch } = await import(/** @type {string} */ ('/www/lab/engine/checker.js'));
       const asked = { protocol: 'raft', off: ['vote_once'] };
       return new Promise((hear, fail) => startSearch('search', asked, { hear, fail }));
     });

@@ -3,7 +3,7 @@
 // Needs: page, raft, watercraft, itchain, pocket, checker, editor
 
 import assert from 'node:assert/strict';
-import { findTour, guideAddress, splitAddress } from '../../../www/run/address.js';
+import { findTour, guideAddress, splitAddress } from '../../../www/lab/run/address.js';
 import { allMissions } from '../../../xtask/build/missions.mjs';
 import { allTours } from '../../../xtask/build/tours.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';

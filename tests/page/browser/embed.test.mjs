@@ -40,12 +40,13 @@ eachBrowser('an off-screen element requests only its shell', async ({ open, aske
     'element/shell/attributes.js',
     'element/shell/csp.js',
     'element/shell/error-panel.js',
+    'element/shell/inline.js',
     'engine/addresses.js',
     'engine/prefetch.js',
     'engine/files.js',
     'engine/engine-error.js',
   ];
-  assert.deepEqual(files.sort(), shell.map((name) => `/www/${name}`).sort());
+  assert.deepEqual(files.sort(), shell.map((name) => `/www/lab/${name}`).sort());
 });
 
 eachBrowser('removing the element ends its workers and timers, and moving it does not', async ({ open }) => {

@@ -45,7 +45,7 @@ async function embed(open, script, width = 700, attributes = {}) {
   const page = await open('/tests/data/pages/blank.html', { width, height: 800 });
   await page.evaluate(
     async (text, own) => {
-      await import('/www/element.js');
+      await import('/www/lab/element.js');
       const element = document.createElement('consensus-lab');
       for (const [name, value] of Object.entries(own)) element.setAttribute(name, value);
       element.append(Object.assign(document.createElement('script'), { type: 'text/consensus-lab', text }));

@@ -23,16 +23,16 @@ async function runWithBadWorkers(page, how) {
         super(made === 1 || how === 'stillborn' ? url : String(url).replace(/\?.*/, ''), options);
       }
     };
-    const { openLab } = await import(/** @type {string} */ ('/www/engine/lab.js'));
+    const { openLab } = await import(/** @type {string} */ ('/www/lab/engine/lab.js'));
     const script = 'protocol watercraft\nnodes b c d\nseed 1\nrun 9s\n';
     const lab = await openLab(script, { workerUrl: `/tests/support/browser/bad-worker.js?${how}` });
     const { endMs, notices } = await lab.finish();
     const statuses = lab
       .frame()
-      .rows.map((/** @type {import('../../../www/engine/messages.js').Row} */ row) => row.status);
+      .rows.map((/** @type {import('../../../www/lab/engine/messages.js').Row} */ row) => row.status);
     const faults = lab
       .marks(0)
-      .filter((/** @type {import('../../../www/engine/messages.js').Mark} */ mark) => mark.kind === 'fault').length;
+      .filter((/** @type {import('../../../www/lab/engine/messages.js').Mark} */ mark) => mark.kind === 'fault').length;
     const alive = lab.alive();
     lab.dispose();
     return { endMs, notices, statuses, faults, alive, left: lab.alive() };
@@ -69,7 +69,7 @@ eachBrowser('without workers the nodes run in the page, with a notice', async ({
   const found = await page.evaluate(async () => {
     // @ts-expect-error simulates a browser without workers
     window.Worker = undefined;
-    const { openLab } = await import(/** @type {string} */ ('/www/engine/lab.js'));
+    const { openLab } = await import(/** @type {string} */ ('/www/lab/engine/lab.js'));
     const lab = await openLab('protocol watercraft\nnodes b c d\nseed 1\nrun 3s\n');
     const { notices, endMs } = await lab.finish();
     return { engine: lab.engine, notice: notices[0], endMs };
@@ -94,9 +94,9 @@ eachBrowser('workers with a cross-origin script run and leak nothing', async ({ 
       there.delete(url);
       revokeObjectURL.call(URL, url);
     };
-    const { openLab } = await import(/** @type {string} */ ('/www/engine/lab.js'));
+    const { openLab } = await import(/** @type {string} */ ('/www/lab/engine/lab.js'));
     const script = 'protocol watercraft\nnodes b c d\nseed 1\nat 2s crash d\nat 3s restart d\nrun 5s\n';
-    const far = `data:text/javascript,import ${JSON.stringify(new URL('/www/engine/worker.js', location.href).href)}`;
+    const far = `data:text/javascript,import ${JSON.stringify(new URL('/www/lab/engine/worker.js', location.href).href)}`;
     const lab = await openLab(script, { workerUrl: far });
     await lab.finish();
     const running = { engine: lab.engine, alive: lab.alive(), notices: lab.status().notices, addresses: there.size };
@@ -116,10 +116,11 @@ eachBrowser('workers with a cross-origin script run and leak nothing', async ({ 
 eachBrowser.slow('a hundred nodes find one host', async ({ open }) => {
   const page = await open(BLANK);
   const found = await page.evaluate(async () => {
-    const { openLab } = await import(/** @type {string} */ ('/www/engine/lab.js'));
+    const { openLab } = await import(/** @type {string} */ ('/www/lab/engine/lab.js'));
     const names = Array.from({ length: 100 }, (_, index) => `n${index}`);
     const lab = await openLab(
       `protocol watercraft\nnodes ${names.join(' ')}\nspacing 20ms\nseed 1\nrun 4s\nexpect property one_host\n`,
+      { engine: 'workers' },
     );
     const { outcome } = await lab.finish();
     const alive = lab.alive();
@@ -132,7 +133,7 @@ eachBrowser.slow('a hundred nodes find one host', async ({ open }) => {
 eachBrowser('bad input is reported and starts no workers', async ({ open }) => {
   const page = await open(BLANK);
   const found = await page.evaluate(async () => {
-    const { openLab, LabError } = await import(/** @type {string} */ ('/www/engine/lab.js'));
+    const { openLab, LabError } = await import(/** @type {string} */ ('/www/lab/engine/lab.js'));
     const many = Array.from({ length: 10_000 }, (_, index) => `n${index}`).join(' ');
     const scripts = [
       'protocol nonsense\nnodes a b',

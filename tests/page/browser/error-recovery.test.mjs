@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, until } from '../../support/browser/lab.mjs';
-import { writeLink } from '../../../www/run/saved/link.js';
+import { writeLink } from '../../../www/lab/run/saved/link.js';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -160,7 +160,7 @@ eachBrowser('after running out of memory a fresh core resumes the run where it w
     await element.pause();
     await element.seek(12);
     await element.act('network latency=30ms');
-    const { protocol } = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab).setup;
+    const { protocol } = /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab).setup;
     const { memory } = /** @type {any} */ (window);
     for (let pages = 1 << 15; pages >= 1; pages >>= 1) {
       try {
@@ -182,7 +182,7 @@ eachBrowser('after running out of memory a fresh core resumes the run where it w
   const after = await ask(
     page,
     (element, frame) => {
-      const lab = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab);
+      const lab = /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab);
       lab.seek(frame, 1);
       return { protocol: lab.setup.protocol.key, frame: element.frame, fingerprint: lab.frame().fingerprint };
     },

@@ -35,7 +35,7 @@ function shownIn(table, caption) {
     const mark = ['failed', 'changed'].find((one) => cell.matches(`td.${one}`));
     return mark ? `${words} (${mark})` : words;
   };
-  const rows = [...table.querySelectorAll('tr:not(.side-heading)')].map((row) => [...row.children].map(wordsOf));
+  const rows = [...table.querySelectorAll('tr')].map((row) => [...row.children].map(wordsOf));
   const shared = (rows[0] ?? []).flatMap((head, at) => (['Node', 'Role', 'Term'].includes(head) ? [at] : []));
   return {
     rows: rows.map((row) => shared.map((at) => row[at]).join(' | ')).sort(),

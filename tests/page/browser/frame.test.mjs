@@ -259,10 +259,10 @@ eachBrowser('an embed follows a dark background, and loads the tool panel only i
       document.body.style.background = 'oklch(20% 0.02 260)';
       document.body.append(Object.assign(document.createElement('consensus-lab'), { script, startAt: '25s' }));
     },
-    '/www/element.js',
+    '/www/lab/element.js',
     PARTITION,
   );
-  const scheme = () => ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot?.children[0]).colorScheme);
+  const scheme = () => ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot.querySelector('.lab')).colorScheme);
   await poll(scheme).equal('dark');
   await poll(() => outOfSight(page, [...ROWS, '.story', '.pane-picture', '.play'])).deepEqual([]);
   await page.evaluate(() => document.body.removeAttribute('style'));

@@ -169,17 +169,19 @@ eachBrowser('the live card says what has become of a write, in a line that does 
 
 eachBrowser('all tables have the same columns and places, and the first marks nothing', async ({ open }) => {
   const page = await open(`${PAGE}#home/pocket`, LAPTOP);
-  const looks = new Set();
+  const seen = [];
   const look = async () => {
     await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.strip-track:not(:has([aria-busy])) td'));
     await drawn(page);
     const cards = await ask(page, ({ shadowRoot }) =>
       [...shadowRoot.querySelectorAll('.strip-track thead')].map((head) => {
         const nodes = [...head.closest('.moment').querySelectorAll('.cluster-nodes > li')];
-        return [head.textContent, head.getBoundingClientRect().top, nodes.map(({ style }) => style.translate)].join();
+        const lent = Number.parseFloat(getComputedStyle(head).getPropertyValue('--lent') || '0');
+        const table = [head.textContent, head.getBoundingClientRect().top + lent].join();
+        return { lent, table, ring: nodes.map(({ style }) => style.translate).join() };
       }),
     );
-    for (const card of cards) looks.add(card);
+    seen.push(...cards);
   };
   await untilTable(page, 'hello');
   await look();
@@ -191,7 +193,12 @@ eachBrowser('all tables have the same columns and places, and the first marks no
     await untilTable(page, heading);
     await look();
   }
-  assert.equal(looks.size, 1, [...looks].join('\n'));
+  assert.ok(seen.length > 0);
+  // If a handshake is drawn, its row is taller, and all pictures lend it their room from then on.
+  for (const { lent, table, ring } of seen) {
+    assert.equal(table, seen[0].table);
+    assert.equal(ring, seen.find((other) => other.lent === lent).ring);
+  }
   await until(page, ({ shadowRoot }) => {
     shadowRoot.querySelector('.back').click();
     return shadowRoot.querySelector('[aria-label="Table 1"] td');

@@ -45,7 +45,7 @@ async function goTo(page, words, by = 0) {
   await ask(
     page,
     async (element, wanted, away) => {
-      const lab = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab);
+      const lab = /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab);
       const storyLine = lab
         .story(1, 1000)
         .find(({ sentence, reasons }) =>

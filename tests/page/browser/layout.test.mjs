@@ -26,7 +26,12 @@ import { poll } from '../../support/poll.mjs';
 /** @typedef {import('puppeteer-core').Page} Page */
 
 /** As wide as Verdana, on every machine. */
-const WIDE_FONT = 'body, button, input { letter-spacing: .05em; }';
+async function widenFont(page) {
+  await page.addStyleTag({ content: 'body, button, input { letter-spacing: .05em; }' });
+  await ask(page, ({ shadowRoot }) => {
+    shadowRoot.querySelector('.lab').style.letterSpacing = getComputedStyle(document.body).letterSpacing;
+  });
+}
 
 /** Measures the element's layout. @param {Page} page */
 function measure(page) {
@@ -63,9 +68,9 @@ function faintColours(page) {
       });
       return 0.2126 * red + 0.7152 * green + 0.0722 * blue + 0.05;
     };
-    const texts = ['fg', 'muted', 'accent', 'changed', 'failed', 'ok', 'leader', 'candidate', 'joining'];
+    const texts = ['ink', 'ink-3', 'accent', 'changed', 'fail', 'ok', 'leader', 'candidate', 'joining'];
     const faint = texts.flatMap((text) =>
-      ['bg', 'soft', 'changed-bg', 'failed-bg'].flatMap((ground) => {
+      ['surface', 'sunken', 'change', 'fail-wash'].flatMap((ground) => {
         const ratio = Math.max(lightOf(text) / lightOf(ground), lightOf(ground) / lightOf(text));
         return ratio < 7 ? [`${text} on ${ground}: ${ratio.toFixed(1)}`] : [];
       }),
@@ -96,7 +101,7 @@ for (const budget of BUDGETS) {
         scrollTo(0, element.shadowRoot?.querySelector('.table-card')?.getBoundingClientRect().top ?? 0),
       );
     for (const look of ['light', 'dark', 'wide font']) {
-      if (look === 'wide font') await page.addStyleTag({ content: WIDE_FONT });
+      if (look === 'wide font') await widenFont(page);
       else await page.select('#theme', look);
       await drawn(page);
       await poll(() => measure(page)).satisfies((found) => {
@@ -128,7 +133,7 @@ eachBrowser.short('a small element meets its layout budget', async ({ open }) =>
   await poll(hasLink).equal(true);
   await poll(() => page.$('#one >>> .story[tabindex="0"]')).ok('a scrollable region is reachable with Tab');
   for (const look of ['light', 'dark', 'wide font']) {
-    if (look === 'wide font') await page.addStyleTag({ content: WIDE_FONT });
+    if (look === 'wide font') await widenFont(page);
     else await ask(page, (element, theme) => element.setAttribute('theme', theme), look);
     await drawn(page);
     const heights = () =>

@@ -64,7 +64,8 @@ async function showView(page, view) {
       while (
         isChanging ||
         !element.shadowRoot.querySelector(pane) ||
-        element.shadowRoot.querySelector('[aria-busy="true"]')
+        // The cards of a long run are built one by one, which pauses while their view is hidden.
+        element.shadowRoot.querySelector('[aria-busy="true"]:not(.pane[hidden] *)')
       ) {
         isChanging = false;
         for (let turn = 0; turn < 2; turn += 1) await new Promise(requestAnimationFrame);

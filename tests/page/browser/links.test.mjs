@@ -3,7 +3,7 @@
 // Needs: page, raft, watercraft, itchain
 
 import assert from 'node:assert/strict';
-import { readLink, writeLink } from '../../../www/run/saved/link.js';
+import { readLink, writeLink } from '../../../www/lab/run/saved/link.js';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, choose, early, refuseWorkers, textOf, until } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';

@@ -15,6 +15,7 @@ import {
   openEditor,
   press,
   reload,
+  resize,
   storedRuns,
   textsOf,
   until,
@@ -238,4 +239,21 @@ eachBrowser('the page asks before it is left with work that the browser has refu
   await openEditor(typed);
   await write(typed, MINE);
   await poll(() => asksBeforeLeaving(typed)).equal(true);
+});
+
+eachBrowser('the button that continues a stored run is in view, above the live cards', async ({ open, url }) => {
+  const page = await changedHome(open);
+  const later = await laterVisit(page, url + PAGE);
+  await untilHealth(later, 'working');
+  const button = await later.waitForSelector('#home-continue:not([hidden])');
+  for (const size of [
+    { width: 1366, height: 768 },
+    { width: 800, height: 600 },
+    { width: 390, height: 700 },
+  ]) {
+    await resize(later, size);
+    const { x, y, width, height } = await button.boundingBox();
+    const cardTop = await ask(later, ({ shadowRoot }) => shadowRoot.querySelector('.card').getBoundingClientRect().top);
+    assert.ok(x >= 0 && x + width <= size.width && y >= 0 && y + height <= cardTop, `at ${size.width} px`);
+  }
 });

@@ -60,7 +60,7 @@ function embed(page, properties) {
 /** Plays the run to its end. @param {Page} page */
 function finish(page) {
   return ask(page, async (element) => {
-    const lab = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab);
+    const lab = /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab);
     const { outcome } = await lab.finish();
     const roles = lab.frame().rows.map((row) => row.cells[0]?.text);
     return { engine: lab.engine, status: outcome.status, roles: roles.sort(), chain: await lab.chain() };
@@ -126,7 +126,7 @@ eachBrowser('the lab page finds and plays a counterexample of a custom core', as
   // The query names the module. The fragment alone does not load it.
   const link = new URL(await ask(page, (element) => element.toURL()));
   const reopened = await open(link.pathname + link.search + link.hash);
-  await poll(() => textsOf(reopened, ':is(.steps-state, .moment[aria-current]) .role')).satisfies((roles) =>
+  await poll(() => textsOf(reopened, '.moment[aria-current] .role')).satisfies((roles) =>
     assert.deepEqual(roles.toSorted(), ['follower', 'leader', 'leader']),
   );
   const bare = await open(link.pathname + link.hash);

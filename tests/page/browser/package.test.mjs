@@ -55,7 +55,10 @@ eachBrowser('a page with only out-of-sight elements loads the shell alone', asyn
   const shell = readFileSync(new URL('../../../pkg/element.js', import.meta.url), 'utf8');
   const shared = [...shell.matchAll(/(?:from|import)\s*"\.\/([^"]+)"/g)].map(([, name]) => `/pkg/${name}`);
   const sharedBytes = shared.map((file) => readFileSync(new URL(`../../..${file}`, import.meta.url)).length);
-  assert.ok(shared.length <= 2 && sharedBytes.every((bytes) => bytes < 1000), `${shared}: ${sharedBytes}`);
+  assert.ok(
+    shared.length <= 2 && sharedBytes.reduce((sum, bytes) => sum + bytes, 0) < 1300,
+    `${shared}: ${sharedBytes}`,
+  );
   assert.deepEqual(asked.filter((path) => path.startsWith('/pkg/')).sort(), ['/pkg/element.js', ...shared].sort());
 });
 

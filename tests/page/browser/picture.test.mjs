@@ -22,7 +22,7 @@ import {
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
-/** @typedef {import('../../../www/engine/messages.js').Lab} Lab */
+/** @typedef {import('../../../www/lab/engine/messages.js').Lab} Lab */
 
 /** Opens a scenario and runs it to its end. @param {Page} page @param {string} id @param {string} protocol */
 async function play(page, id, protocol) {
@@ -31,10 +31,10 @@ async function play(page, id, protocol) {
   await poll(() =>
     ask(page, ({ lab }) => [lab?.setup.protocol.key, lab?.setup.script !== '' && lab?.setup.endMs !== null]),
   ).deepEqual([protocol, true]);
-  await ask(page, async (element) => {
-    await element.pause();
-    await element.lab?.finish();
-  });
+  await ask(page, (element) => element.pause());
+  // A paused run moves to the nearest table when it is next drawn, and that would cancel `finish`.
+  await drawn(page);
+  await ask(page, ({ lab }) => lab.finish());
 }
 
 /** Shows a tab at a frame. @param {Page} page @param {string} tab @param {number} frame */
@@ -49,7 +49,7 @@ async function showAt(page, tab, frame) {
 /** Each node's name, status and role according to the table. @param {Page} page */
 function tableOf(page) {
   return ask(page, (element) =>
-    [...(element.shadowRoot?.querySelectorAll('.pane-state .state tbody tr:not(.side-heading)') ?? [])].map((row) => {
+    [...(element.shadowRoot?.querySelectorAll('.pane-state .state tbody tr') ?? [])].map((row) => {
       const role = row.querySelector('.tone-leader, .tone-follower, .tone-candidate, .tone-joining');
       const status = ['crashed', 'paused', 'left'].find((one) => row.classList.contains(one)) ?? '';
       const word =
@@ -238,53 +238,15 @@ eachBrowser('a cluster too large for the picture falls back to the table, with a
 eachBrowser('animating a message matches a full redraw, and its label covers no node', async ({ open }) => {
   const page = await open('/tests/data/pages/blank.html');
   const places = await page.evaluate(async () => {
-    const at = '/www/viewer/picture/cluster.js';
-    const { moveMessages, renderCluster } = await import(at);
-    const row = (/** @type {string} */ name, /** @type {number} */ node) => ({
-      name,
-      node,
-      status: 'running',
-      acted: false,
-      cells: [],
-      timers: [],
-    });
-    const message = {
-      kind: 'PING',
-      label: 'ping',
-      words: '',
-      from: 'a',
-      sentFrame: 1,
-      sentMs: 0,
-      fate: 'in flight',
-      cause: '',
-    };
-    const dataAt = (/** @type {number} */ atMs) => ({
-      frame: { branch: 0, frame: 1, since: 0, rows: ['a', 'b', 'c'].map(row), cuts: [], inFlight: 2 },
-      messages: [
-        { ...message, id: 1, to: 'b', dueMs: 100 },
-        { ...message, id: 2, to: 'c', dueMs: 200 },
-      ],
-      atMs,
-      caption: '',
-      isInteractive: false,
-    });
-    const [moved, drawn] = [document.createElement('div'), document.createElement('div')];
-    document.body.append(moved, drawn);
-    const placesIn = (/** @type {HTMLElement} */ host) =>
-      [...host.querySelectorAll('.darts li')].map((item) => getComputedStyle(item).translate);
-    renderCluster(moved, dataAt(20), () => {});
-    const before = placesIn(moved);
-    moveMessages(moved, 70);
-    renderCluster(drawn, dataAt(70), () => {});
-    const result = { before, moved: placesIn(moved), drawn: placesIn(drawn) };
-    // Without the element's styles they grow in every frame, and push the next picture beyond Firefox's coordinates.
-    moved.remove();
-    drawn.remove();
-    return result;
+    const at = '/tests/support/browser/cluster-view.js';
+    return (await import(at)).movedAndDrawn();
   });
   assert.equal(places.moved.length, 2);
   assert.deepEqual(places.moved, places.drawn);
-  assert.ok(places.before.every((place, index) => place !== places.moved[index]));
+  assert.ok(
+    places.before.every((place, index) => place !== places.moved[index]),
+    JSON.stringify(places),
+  );
   const { named, covered } = await page.evaluate(async () => {
     const at = '/tests/support/browser/cluster-view.js';
     return (await import(at)).namesOnTheirWays();

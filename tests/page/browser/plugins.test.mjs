@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { readLink, writeLink } from '../../../www/run/saved/link.js';
+import { readLink, writeLink } from '../../../www/lab/run/saved/link.js';
 import { commandLine, targetFolder } from '../../../xtask/build/index.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { FAILURES, toy, wasmToy } from '../../support/plugins.mjs';
@@ -86,8 +86,8 @@ eachBrowser('a misspelled name of a shipped plug-in gets a suggestion', async ({
   const page = await open('/tests/data/pages/blank.html');
   const diagnostics = await page.evaluate(async (script) => {
     const [{ openLab }, { diagnose }] = await Promise.all([
-      import('/www/engine/lab.js'),
-      import('/www/engine/editor.js'),
+      import('/www/lab/engine/lab.js'),
+      import('/www/lab/engine/editor.js'),
     ]);
     return [await openLab(script, { engine: 'in-page' }).catch(({ detail }) => detail), (await diagnose(script))[0]];
   }, 'protocol paxso\nnodes a b c\n');
@@ -266,8 +266,8 @@ eachBrowser('code that is slow in every call cannot block the page', async ({ op
   const js = toy('s.n += 1; for (let i = 0; i < 1e5; i += 1);');
   const failure = await page.evaluate(
     async (core) => {
-      const { openLab } = await import('/www/engine/lab.js');
-      const { pluginFor } = await import('/www/engine/plugins.js');
+      const { openLab } = await import('/www/lab/engine/lab.js');
+      const { pluginFor } = await import('/www/lab/engine/plugins.js');
       const script = 'protocol toy\nnodes a\nevery 1ms poke at a\n';
       const lab = await openLab(script, { engine: 'in-page', core });
       // One call into the core, without time slices.
@@ -321,7 +321,9 @@ eachBrowser.both('the terminal replays the page’s run of a plug-in with the sa
   const page = await scene.open('/tests/data/pages/blank.html');
   const saved = await page.evaluate(
     async (text, core) => {
-      const files = ['engine/lab', 'run/saved/journal', 'run/saved/capture'].map((name) => import(`/www/${name}.js`));
+      const files = ['engine/lab', 'run/saved/journal', 'run/saved/capture'].map(
+        (name) => import(`/www/lab/${name}.js`),
+      );
       const [{ openLab }, { withJournal }, { captureRun }] = await Promise.all(files);
       const lab = withJournal(await openLab(text, { core, seed: '7' }));
       await lab.finish();
@@ -398,7 +400,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   );
 
   const saved = await ask(page, async ({ lab }) => {
-    const { captureRun } = await import('/www/run/saved/capture.js');
+    const { captureRun } = await import('/www/lab/run/saved/capture.js');
     return captureRun(lab, { isFree: false, address: '' }).text;
   });
   const other = await open();
@@ -440,6 +442,8 @@ eachBrowser.slow('a plug-in without styles is legible, and is searched as it is'
 
   await untilStoredRun(page, (text) => text.includes('"name":"plain"'));
   intercept((file) => (file.endsWith('plugins.mjs') ? { status: 200, body: STARTER } : undefined));
+  // In Firefox, `goto` returns in the old document if that updates its address meanwhile.
+  await page.goto('about:blank');
   await page.goto(`${url}${PAGE}?plugin=/tests/support/plugins.mjs`);
   const protocol = await ask(page, ({ lab }) => lab.setup.protocol.key);
   assert.equal(protocol, 'mine', 'the address outranks the last run');

@@ -3,7 +3,7 @@
 // Needs: page, watercraft, checker, editor, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
-import { readLink } from '../../../www/run/saved/link.js';
+import { readLink } from '../../../www/lab/run/saved/link.js';
 import { draftTexts, laterVisit, openRunList } from '../../support/browser/drafts.mjs';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import {

@@ -3,12 +3,12 @@
 // Needs: element, raft, watercraft, raft-sockets
 
 import assert from 'node:assert/strict';
-import { ATTRIBUTES } from '../../../www/element/shell/attributes.js';
+import { ATTRIBUTES } from '../../../www/lab/element/shell/attributes.js';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 
 const BLANK = '/tests/data/pages/blank.html';
 
-/** @typedef {import('../../../www/element/shell/attributes.js').Attribute} Attribute */
+/** @typedef {import('../../../www/lab/element/shell/attributes.js').Attribute} Attribute */
 /** @typedef {{attribute: string, property: string, isFlag: boolean}} Pair */
 
 /** @type {Pair[]} */
@@ -31,7 +31,7 @@ eachBrowser.short('a property set before or after the element is defined matches
     const early = set(make(), 7, true);
     early.opener = 'mine';
     document.body.append(early);
-    const path = '/www/element.js';
+    const path = '/www/lab/element.js';
     await import(path);
     const late = set(make(), 7, true);
     const result = {
@@ -104,7 +104,7 @@ for (const moment of ['before upgrade', 'after upgrade', 'after ready']) {
         const set = () => {
           for (const [property, [value]] of Object.entries(seen)) element[property] = value;
         };
-        const path = '/www/element.js';
+        const path = '/www/lab/element.js';
         if (moment === 'before upgrade') set();
         document.body.append(element);
         await import(path);
@@ -134,7 +134,7 @@ eachBrowser(
   async ({ open }) => {
     const page = await open(BLANK);
     const found = await page.evaluate(async () => {
-      const path = '/www/element.js';
+      const path = '/www/lab/element.js';
       await import(path);
       const element = /** @type {any} */ (document.createElement('consensus-lab'));
       element.scenario = 'raft/a-s12-late-node-wins';

@@ -14,7 +14,7 @@ eachBrowser.main(
   async ({ open }) => {
     const page = await open();
     await untilHead(page);
-    const { cards } = await page.evaluate(() => import(/** @type {string} */ ('/www/engine/cores.js')));
+    const { cards } = await page.evaluate(() => import(/** @type {string} */ ('/www/lab/engine/cores.js')));
     const modules = () =>
       page.evaluate(() =>
         performance

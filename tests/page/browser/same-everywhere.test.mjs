@@ -10,7 +10,7 @@ import { targetFolder } from '../../../xtask/build/index.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { BROWSER_NAMES } from '../../../xtask/test/browsers.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
-import { whatRuns } from '../../../www/engine/script-text.js';
+import { whatRuns } from '../../../www/lab/engine/script-text.js';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 
 /** @typedef {{name: string, script: string, line: string}} Run */
@@ -93,7 +93,7 @@ async function traces(runs, engine) {
   const WITHOUT_END_MS = 20_000;
   // While one run waits for a worker, the others can proceed.
   const AT_ONCE = 4;
-  const at = '/www/engine/lab.js';
+  const at = '/www/lab/engine/lab.js';
   const { openLab } = await import(at);
   // Fetch once rather than for each of a thousand workers.
   const workerUrl = URL.createObjectURL(await (await fetch('/pkg/worker.js')).blob());

@@ -201,7 +201,7 @@ eachBrowser(
     const summary = await poll(() => textOf(page, '.compare p')).match(
       /^Different settings from the start; the nodes first act differently at step \d+ of “main” and step \d+ of /,
     );
-    await poll(() => textOf(page, '.compare-place')).match(/^\d.* · first difference$/);
+    await poll(() => textOf(page, '.compare-place')).equal('First difference');
     const [, frame = ''] = /at step (\d+) of “main”/.exec(summary) ?? [];
     await poll(async () => (await textsOf(page, '.compare .differs')).length).equal(
       2,

@@ -1,6 +1,6 @@
-// A link, a reload, a saved run and an export have the cards that their author saw.
+// A link, a reload, a saved run, an embed and an export have the cards that their author saw.
 //
-// Needs: page, element, editor, checker, watercraft, raft, itchain, pocket, step-watercraft, step-raft, step-itchain, step-pocket
+// Needs: page, element, editor, checker, plugin, plugin-tools, watercraft, raft, itchain, pocket, step-watercraft, step-raft, step-itchain, step-pocket
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
@@ -16,8 +16,10 @@ import {
   tool,
   until,
 } from '../../support/browser/lab.mjs';
-import { readLink, writeLink } from '../../../www/run/saved/link.js';
+import { readLink, writeLink } from '../../../www/lab/run/saved/link.js';
 import { poll } from '../../support/poll.mjs';
+import { relay } from '../../support/relay.mjs';
+import { releases } from '../../support/stored-runs.mjs';
 
 const LAPTOP = { width: 1366, height: 768 };
 const CLICKS = 5;
@@ -35,18 +37,23 @@ function seeded(seed) {
 
 /** What a reader can tell cards apart by. */
 async function cardsOf(page) {
-  const { cards, setup } = JSON.parse(await ask(page, (element) => element.cards().then(JSON.stringify)));
-  const arrow = ({ from, to, label, fate }) => `${from} ${to} ${label} ${fate}`;
-  return cards.map(({ number, when, badge, caption, columns, frame, sides, picture, requests }) => ({
-    head: `${number} ${when} ${badge?.text}`,
-    headline: `${number}. ${caption.headline}`,
-    text: caption.text,
-    columns: columns.ranks.map(([index]) => setup.columns[index].title).join(),
-    rows: frame.rows.map(({ name, status, cells }) => [name, status, ...cells.map(({ text }) => text)].join('|')),
-    sides: sides.join('|'),
-    arrows: (picture.named.length > 0 ? picture.named : picture.messages).map(arrow),
-    requests: requests?.listed.map(({ text }) => text),
-  }));
+  return marksOf(await ask(page, (element) => element.cards().then(JSON.stringify)));
+}
+
+function marksOf(deck) {
+  return JSON.parse(deck).cards.map(
+    ({ number, when, badge, caption, health, columns, shown, rows, sides, ring, arrows, requests }) => ({
+      head: `${number} ${when} ${badge?.text}`,
+      headline: `${number}. ${caption.headline}`,
+      text: [caption.text, health && `${health.headline}. ${health.text}`].filter(Boolean).join(' '),
+      columns: shown.map(({ index }) => columns[index].title).join(),
+      rows: rows.map(({ name, status, cells }) => [name, status, ...cells.map(({ text }) => text)].join('|')),
+      sides: sides.join('|'),
+      ring,
+      arrows: arrows.map(({ from, to, label }) => `${from} ${to} ${label}`).sort(),
+      requests: requests?.listed.map(({ text }) => text),
+    }),
+  );
 }
 
 /** Waits until a reader's run has opened, and compares as many of its cards as the author has: a cluster may run on. */
@@ -72,7 +79,7 @@ async function clickAround(page, random) {
 
 const savedRun = (page) =>
   ask(page, async (element) => {
-    const { captureRun } = await import('/www/run/saved/capture.js');
+    const { captureRun } = await import('/www/lab/run/saved/capture.js');
     return captureRun(element.lab, { isFree: true, address: '', ...element.shownView, cards: element.keptCards }).text;
   });
 
@@ -88,30 +95,48 @@ async function exportedHeadlines(page) {
   return markdown.match(/(?<=^\*\*)\d+\. .*(?=\*\*$)/gm).map((line) => line.replace(/\\(.)/g, '$1'));
 }
 
+/** The cards of the snippet that *Embed* writes, as its preview shows them. */
+async function embeddedCards(page) {
+  await page.locator('#share-more').click();
+  await page.locator('#share-menu ::-p-text(Embed)').click();
+  await poll(() => page.$eval('.embed textarea[readonly]', ({ value }) => value)).ok();
+  const deck = await page.$eval('.embed consensus-lab', (preview) => preview.cards().then(JSON.stringify));
+  await page.keyboard.press('Escape');
+  return marksOf(deck);
+}
+
+/** An embed is a story, whose labels also say how the cluster stands after a fault. Faults and failures keep theirs. */
+const asInStory = (card) => ({ ...card, head: /Fault|violated/.test(card.head) ? card.head : card.head.split(' ', 3) });
+
 for (const [index, key] of ['watercraft', 'raft', 'itchain', 'pocket'].entries())
-  eachBrowser(`a link, a saved run, a reload and an export have the cards of clicks in ${key}`, async ({ open }) => {
-    const page = await open(`${PAGE}#home/${key}`, LAPTOP);
-    await clickAround(page, seeded(1_234_567 + index));
-    await ask(page, (element) => element.pause());
-    await drawn(page);
-    const authors = await cardsOf(page);
-    assert.ok(authors.length > 2, 'the clicks have made cards');
-    const { hash } = new URL(await ask(page, (element) => element.toURL()));
-    const text = await savedRun(page);
-    const exported = await exportedHeadlines(page);
-    assert.deepEqual(
-      exported.slice(0, authors.length),
-      authors.map(({ headline }) => headline),
-    );
-    await reload(page);
-    await assertSame(page, authors, 'after a reload');
-    await ask(page, ({ lab }) => void (window.reloaded = lab));
-    await drop(page, text);
-    await until(page, ({ lab }) => lab && lab !== window.reloaded);
-    await assertSame(page, authors, 'in a saved run');
-    await page.close();
-    await assertSame(await open(PAGE + hash, LAPTOP), authors, 'in a link');
-  });
+  eachBrowser(
+    `a link, a saved run, a reload, an embed and an export have the cards of clicks in ${key}`,
+    async ({ open }) => {
+      const page = await open(`${PAGE}#home/${key}`, LAPTOP);
+      await clickAround(page, seeded(1_234_567 + index));
+      await ask(page, (element) => element.pause());
+      await drawn(page);
+      const authors = await cardsOf(page);
+      assert.ok(authors.length > 2, 'the clicks have made cards');
+      const { hash } = new URL(await ask(page, (element) => element.toURL()));
+      const text = await savedRun(page);
+      const exported = await exportedHeadlines(page);
+      assert.deepEqual(
+        exported.slice(0, authors.length),
+        authors.map(({ headline }) => headline),
+      );
+      const embedded = await embeddedCards(page);
+      assert.deepEqual(embedded.slice(0, authors.length).map(asInStory), authors.map(asInStory), 'in an embed');
+      await reload(page);
+      await assertSame(page, authors, 'after a reload');
+      await ask(page, ({ lab }) => void (window.reloaded = lab));
+      await drop(page, text);
+      await until(page, ({ lab }) => lab && lab !== window.reloaded);
+      await assertSame(page, authors, 'in a saved run');
+      await page.close();
+      await assertSame(await open(PAGE + hash, LAPTOP), authors, 'in a link');
+    },
+  );
 
 eachBrowser('a link has its author’s columns, and opens at the cards that were in view', async ({ open }) => {
   const page = await open(PAGE, LAPTOP);
@@ -167,6 +192,18 @@ for (const [name, change] of Object.entries(CHANGES))
     await poll(() => timesOf(reader)).deepEqual(authors);
   });
 
+eachBrowser('a link to a failure has the cards of its steps', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`, LAPTOP);
+  await until(page, ({ lab }) => lab);
+  const { js, script } = relay(3);
+  const run = { pluginCode: { js }, script, startAt: 'first-failure' };
+  await ask(page, (element, all) => Object.assign(element, all).ready.then(() => {}), run);
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.step.is-failure'));
+  const steps = await cardsOf(page);
+  assert.match(steps.at(-1).head, /^4 Step 8 /);
+  await assertSame(await open(PAGE + (await hashOf(page)), LAPTOP), steps, 'in a link');
+});
+
 eachBrowser('a link cannot give a card other words or columns than the engine’s', async ({ open }) => {
   const page = await open(`${PAGE}#home/raft`, LAPTOP);
   await untilHealth(page, 'working');
@@ -183,4 +220,21 @@ eachBrowser('a link cannot give a card other words or columns than the engine’
   assert.doesNotMatch(JSON.stringify(shown), /Forged/);
   assert.notDeepEqual(shown[1]?.rows, shown[0].rows);
   assert.match(shown[0].columns, /^role is leader,Role/);
+});
+
+eachBrowser('the stored links of every release open with their tables and their author’s column', async ({ open }) => {
+  const stored = releases.flatMap(({ links }) => links).filter(({ name, cards }) => cards && !name.endsWith('plugin'));
+  assert.notDeepEqual(stored, []);
+  for (const { name, fragment, cards: kept } of stored) {
+    const page = await open(`${PAGE}#${fragment.replace(/^#/, '')}`, LAPTOP);
+    await until(page, ({ lab, shadowRoot }) => lab && shadowRoot.querySelector('.strip-track table'));
+    const { cards } = JSON.parse(await ask(page, (element) => element.cards().then(JSON.stringify)));
+    const [[{ frames }], [[column]]] = [kept.tables, kept.columns];
+    assert.deepEqual(cards.map(({ frame }) => frame).slice(0, frames.length), frames, name);
+    for (const { shown, columns } of cards)
+      assert.ok(
+        shown.some(({ index }) => columns[index].id === column),
+        name,
+      );
+  }
 });

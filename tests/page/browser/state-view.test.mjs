@@ -1,4 +1,4 @@
-// The state table by itself, and the protocols' diagrams in the page.
+// One table by itself, and the protocols' diagrams in the page.
 //
 // Needs: raft, watercraft, itchain, pocket
 
@@ -41,7 +41,7 @@ eachBrowser.main(
       return {
         overwrite,
         parts,
-        isAligned: new Set(lefts).size === 1,
+        isAligned: Math.max(...lefts) - Math.min(...lefts) < 0.5,
         crash,
         kept: texts('tr.crashed .entry.committed'),
       };
@@ -49,13 +49,13 @@ eachBrowser.main(
     assert.deepEqual(found, {
       overwrite: [
         'step 123',
-        '#2: x=2 T2 overwritten by x=3 T3 not known to be committed.',
-        '#2: lacks x=2 x=3 T3 not known to be committed.',
+        '#2: x=3 of term 3, not known to be committed, overwrites x=2 of term 2.',
+        '#2: x=3 of term 3, not known to be committed, should be x=2 of term 2.',
       ],
       parts: ['cell cell-failed', 'cell cell-failed'],
       isAligned: true,
       crash: ['kind-role changed', 'kind-sequence', 'kind-text lost'],
-      kept: ['x=1 T1'],
+      kept: ['x=11'],
     });
   },
 );
@@ -68,7 +68,7 @@ eachBrowser('cells say what changed, are updated in place, and send commands', a
     );
     const named = 'role,term,voted_for,votes';
     const shown = lab.frameAt(100, 'all');
-    draw(shown, shown - 1, named, { isInteractive: true, hasColumnMenu: true, differs: new Set(['1:term']) });
+    draw(shown, shown - 1, named, { isInteractive: true, hasColumnMenu: true, different: { row: 1, column: 1 } });
     const candidate = texts('tbody tr:first-child > :not(.kind-timer)');
     const differs = texts('.differs');
     for (const button of [all('.node-name')[1], all('.more-columns button')[0]]) button?.click();
@@ -83,38 +83,39 @@ eachBrowser('cells say what changed, are updated in place, and send commands', a
     return { candidate, differs, sent, isKept, buttons, won, rows: texts('tbody tr > :first-child') };
   });
   assert.deepEqual(found, {
-    candidate: ['Ann', 'follower is now candidate', '0 is now 1', 'Ann', 'Ann 1 of 2 needed'],
+    candidate: ['Ann', 'follower is now candidate', '0 is now 1', 'Ann', '1 of 3 voters, 2 needed. For: Ann.'],
     differs: ['0 (differs)'],
     sent: [{ do: 'node-menu', node: 1 }, { do: 'column-menu' }],
     isKept: true,
     buttons: 0,
     won: ['won'],
-    rows: ['Majority side', 'Ann', 'Cy', 'Minority side', 'Bobpaused'],
+    rows: ['Ann', 'Cy', 'Bobpaused'],
   });
 });
 
-eachBrowser('a long log has a window that can be moved, and a long list can be unfolded', async ({ open }) => {
-  const found = await staged(open, async (stage) => {
-    const writes = Array.from({ length: 30 }, (_, count) => `at ${1000 + 50 * count}ms write k${count}=1 to a`);
-    const { lab, draw, all, texts } = await stage(
-      `protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper\nat 0ms force no_leader at a\nat 900ms crash c\n${writes.join('\n')}\nrun 6s`,
-      700,
-    );
-    const last = lab.status().frames;
-    draw(last, last, 'log,store');
-    const range = () => Number(/\d+/.exec(texts('.entry-pager span')[0] ?? '')?.[0]);
-    const [shown, before, behind] = [all('thead .slot').length, range(), texts('tr.crashed .note')];
-    all('.entry-pager button')[0]?.click();
-    const isPaged = range() === before - shown;
-    const isWhole = () => texts('tbody .kind-text')[0]?.includes('k15=1');
-    const unfolded = [isWhole()];
-    all('.fold')[0]?.click();
-    unfolded.push(isWhole());
-    draw(last - 1, last - 1, 'log,store');
-    return { end: before + shown - 1, behind, isPaged, unfolded: [...unfolded, isWhole()] };
-  });
-  assert.deepEqual(found, { end: 31, behind: ['ends at 1'], isPaged: true, unfolded: [false, true, true] });
-});
+eachBrowser(
+  'a long log shows its end and where a node has fallen behind, and a long list can be unfolded',
+  async ({ open }) => {
+    const found = await staged(open, async (stage) => {
+      const writes = Array.from({ length: 30 }, (_, count) => `at ${1000 + 50 * count}ms write k${count}=1 to a`);
+      const { lab, draw, all, texts } = await stage(
+        `protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper\nat 0ms force no_leader at a\nat 900ms crash c\n${writes.join('\n')}\nrun 6s`,
+        700,
+      );
+      const last = lab.status().frames;
+      draw(last, last, 'log,store');
+      const behind = texts('tr.crashed .sequence > .note');
+      const heads = all('thead .slot').map((slot) => slot.textContent);
+      const isWhole = () => texts('tbody .kind-text')[0]?.includes('k15=1');
+      const unfolded = [isWhole()];
+      all('.fold')[0]?.click();
+      unfolded.push(isWhole());
+      draw(last - 1, last - 1, 'log,store');
+      return { end: heads.at(-1), behind, unfolded: [...unfolded, isWhole()] };
+    });
+    assert.deepEqual(found, { end: '#31', behind: ['ends at #1'], unfolded: [false, true, true] });
+  },
+);
 
 eachBrowser('nothing overflows its cell, in a compact table, on a phone or on a laptop', async ({ open }) => {
   const found = await staged(open, async (stage) => {

@@ -34,17 +34,17 @@ async function openRelay(open, hops, properties) {
   return page;
 }
 
-/** Waits until the selected row and the whole state can be seen together. */
+/** Waits until the selected row and its card can be seen together. */
 const untilBothInView = (page) =>
   until(page, ({ shadowRoot }) => {
     const box = (part) => shadowRoot.querySelector(part).getBoundingClientRect();
-    const [row, list, state, bar] = ['.step[aria-current]', '.steps-list', '.steps-state', '.bar'].map(box);
-    return (
-      row.top >= list.top && row.top + 24 <= list.bottom && list.bottom <= state.top && state.bottom <= bar.top + 1
-    );
+    const [row, list, bar] = ['.step[aria-current]', '.steps-list', '.bar'].map(box);
+    const [card, strip] = ['.moment[aria-current] table', '.pane-over-time'].map(box);
+    const isCardWhole = card.left >= strip.left && card.right <= strip.right && card.bottom <= bar.top + 1;
+    return row.top >= list.top && row.top + 24 <= list.bottom && isCardWhole;
   });
 
-eachBrowser('the rows of a failure replace its chain, and follow the run in both directions', async ({ open }) => {
+eachBrowser('a failure has a card for each step, and rows beside them that follow the run', async ({ open }) => {
   const page = await openRelay(open, 3, { controls: 'full', view: 'table' });
   await tool(page, 'why');
   await press(page, '.show-steps');
@@ -52,8 +52,9 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
   await poll(() => textOf(page, '.steps h3')).equal('“Fresh” is violated at step 8');
   await poll(() => textOf(page, '.steps-summary')).match(/^The property reads /);
   await poll(() => textsOf(page, '.step-go')).deepEqual(['4', '6', '7', '8']);
-  await poll(() => textsOf(page, '.causes, .moment, .explanation:not([hidden])')).deepEqual([]);
-  await poll(() => textOf(page, '.steps-state tr:has(td.failed)')).match(/^a.*30 \(violation\)/);
+  await poll(() => textsOf(page, '.causes, .explanation:not([hidden])')).deepEqual([]);
+  await poll(() => textOf(page, '.moment[aria-current] tr:has(td.failed)')).match(/^a.*30 \(violation\)/);
+  await untilBothInView(page);
   await assertAccessible(page, 'consensus-lab');
 
   // biome-ignore lint/performance/useDomNodeTextContent: a closed row hides some of its text
@@ -69,19 +70,23 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
   await poll(() => focused(page)).equal('button: Step 4: a handles the request “go”.');
   await ask(page, (element) => element.seek(5));
   await poll(() => textsOf(page, '.step[aria-current]')).deepEqual([]);
-  await poll(() => textOf(page, '.steps-state th')).equal('After step 5');
+  await poll(() => textOf(page, '.steps-caption')).match(/This step has no row/);
   await press(page, '.forward');
   await until(page, (element) => element.frame === 6);
   await press(page, '.play');
   await until(page, (element) => element.paused && element.frame === 8);
 
   await press(page, '.all-tables');
-  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment table'));
+  await until(
+    page,
+    ({ shadowRoot }) =>
+      shadowRoot.querySelector('.moment table') && !shadowRoot.querySelector('.step')?.checkVisibility(),
+  );
   await playbackOption(page, '.other-tables');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.step[aria-current]'));
 });
 
-eachBrowser('forty rows scroll above the state in an embed, whose author can override both', async ({ open }) => {
+eachBrowser('forty rows scroll beside their cards in an embed, whose author can override both', async ({ open }) => {
   const page = await openRelay(open, 39, { view: 'over-time' });
   await untilBothInView(page);
   await poll(async () => (await textsOf(page, '.step')).length).equal(40);
@@ -94,7 +99,7 @@ eachBrowser('forty rows scroll above the state in an embed, whose author can ove
   assert.equal(overflow, 0);
 
   await ask(page, (element) => element.setAttribute('columns', 'pokes'));
-  await poll(() => textOf(page, '.steps thead')).equal('After step 6Pokes');
+  await poll(() => textOf(page, '.moment[aria-current] thead')).equal('NodePokes');
   await ask(page, (element) => element.setAttribute('frames', '5,7'));
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment') && shadowRoot.querySelector('.causes'));
 });

@@ -23,6 +23,12 @@ const WITHOUT_STATUS =
 const SKIPPED_LINES =
   'Skipped: Line 14: No timer of s1 is running, so there is no “no_leader”. Skipped: Line 19: crash s1: s1 is not running.';
 
+/** These tables keep their steps, and their author is told of the words that found them only by their letters. */
+const LOOSE_WORDS = {
+  'loose-when': ['leader becomes', 'a commit'],
+  'loose-when-part-of-a-word': ['elect', 'vot b'],
+};
+
 /** A run is drawn with its notices before it is ready. Its cards then play it on, which can add others. */
 const NOTING = {
   before: early(() => {
@@ -38,7 +44,8 @@ async function assertOpens(page, fixture) {
   assertShows(await page.evaluate(`(${shownBy})(window.before = document.querySelector('#lab').lab)`), fixture);
   const notices = /\/trace(-itf)?$/.test(fixture.name) ? [WITHOUT_STATUS] : fixture.notices;
   const shown = await page.evaluate(() => window.noticesAtOpening);
-  assert.deepEqual(shown, notices, fixture.name);
+  const abridged = shown.flatMap((notice) => notice.match(/(?<=“)[^“”]+(?=” is not a phrase)/g) ?? [notice]);
+  assert.deepEqual(abridged, LOOSE_WORDS[fixture.name.split('/').at(-1)] ?? notices, fixture.name);
 }
 
 /** Chooses an entry of the library's “Open runs”. The list is rebuilt once the lessons have loaded. */
@@ -112,7 +119,7 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
   eachBrowser(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
     const { shows, ...stored } = release.json('store.json');
     const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
-    if (release.name === 'b119abb5') last.notices = [SKIPPED_LINES];
+    if (['b119abb5', '7db0c379'].includes(release.name)) last.notices = [SKIPPED_LINES];
     const page = await open('/tests/data/pages/blank.html', NOTING);
     await page.evaluate(async ({ runs, localStorage: settings }) => {
       const { put } = await import('/tests/support/browser/run-database.js');

@@ -124,15 +124,28 @@ eachBrowser('a failure keeps its tables and its verdict, and a branch loses its 
   assert.doesNotMatch(branch, /^(expect|verdict) /m);
 });
 
-eachBrowser('of too many tables the dialog keeps the main ones, and says so', async ({ open }) => {
+eachBrowser('the dialog keeps more tables than a document usually has', async ({ open }) => {
   const writes = Array.from({ length: 12 }, (_, index) => `at ${index + 3}s write x=${index} to a\n`).join('');
   const page = await run(
     open,
     `protocol raft\nnodes a b c\nat 1s force no_leader at a\n${writes}at 16s crash a\nrun 40s`,
   );
   const script = await openDialog(page);
-  assert.equal(script.match(/^table /gm).length, 10, script);
+  const [frames, shown] = [await storyFrames(page), await shownFrames(page)];
+  assert.ok(shown.length > 10);
+  assert.deepEqual(frames, shown);
   assert.match(script, /^when +crash a$/m);
+});
+
+eachBrowser('of too many tables the dialog keeps the main ones, and says so', async ({ open }) => {
+  const restarts = Array.from(
+    { length: 60 },
+    (_, index) => `at ${2 * index + 3}s crash b\nat ${2 * index + 4}s restart b\n`,
+  );
+  const page = await run(open, `protocol raft\nnodes a b c\nat 1s force no_leader at a\n${restarts.join('')}run 130s`);
+  const script = await openDialog(page);
+  assert.equal(script.match(/^table /gm).length, 10, script);
+  assert.match(script, /^when +crash b$/m);
   await poll(() => page.$eval('.embed-story [role="status"]', (part) => part.textContent)).match(/has \d+ tables/);
 });
 

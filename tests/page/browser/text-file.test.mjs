@@ -12,7 +12,7 @@ const TEXT = 'protocol raft\nnodes Zoë 𠀋\nrun 1s\n';
 async function readerIn({ open }) {
   const page = await open('/tests/data/pages/blank.html');
   const read = async (numbers) => {
-    const { readText } = await import('/www/engine/text-file.js');
+    const { readText } = await import('/www/lab/engine/text-file.js');
     return readText(new Blob([new Uint8Array(numbers)]), 'a.txt').catch(({ message }) => message);
   };
   return (bytes) => page.evaluate(read, [...bytes]);

@@ -3,7 +3,7 @@
 // Needs: page, raft, checker, editor
 
 import assert from 'node:assert/strict';
-import { readLink } from '../../../www/run/saved/link.js';
+import { readLink } from '../../../www/lab/run/saved/link.js';
 import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
@@ -382,7 +382,7 @@ eachBrowser.slow('a snippet shows the same cells before and after scripts', asyn
   const moment = await ask(other, async (element) => {
     window.open = (url) => Object.assign(window, { opened: url });
     await element.act('crash Aïcha');
-    return [element.frame, element.lab.fingerprints.at(1, element.frame), element.status?.branches[1]?.name];
+    return [element.frame, element.lab.fingerprint(1, element.frame), element.status?.branches[1]?.name];
   });
   await press(other, '.lab-link');
   await until(other, () => 'opened' in window);

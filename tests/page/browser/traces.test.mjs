@@ -3,7 +3,7 @@
 // Needs: page, raft, trace
 
 import assert from 'node:assert/strict';
-import { toEmbed } from '../../../www/text/tables.js';
+import { toEmbed } from '../../../www/lab/text/tables.js';
 import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drop, openTools, textOf, textsOf, until, untilToast } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -79,7 +79,7 @@ eachBrowser('an embed snippet keeps a script that contains an end tag', async ({
   const snippet = toEmbed(moment).replace(/^.*\n/, '');
   const [title, text] = await page.evaluate(async (html) => {
     document.body.prepend(document.createRange().createContextualFragment(html));
-    const element = /** @type {import('../../../www/element.js').ConsensusLab} */ (document.body.firstElementChild);
+    const element = /** @type {import('../../../www/lab/element.js').ConsensusLab} */ (document.body.firstElementChild);
     return [(await element.ready).setup.title, element.firstElementChild?.textContent];
   }, snippet);
   assert.deepEqual([title, text], ['A </script> in a title', script]);

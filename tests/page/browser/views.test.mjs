@@ -131,7 +131,7 @@ eachBrowser(
     await pauseLed(page);
     await ask(page, async (element) => {
       await element.pause();
-      const lab = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab);
+      const lab = /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab);
       const [one, two] = lab.frame().rows.map((row) => row.name);
       await element.act(`crash ${two}`);
       await element.act(`cut ${one}`);

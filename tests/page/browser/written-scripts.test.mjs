@@ -26,7 +26,7 @@ const MISREAD = [
 function errorOf(page, text, way) {
   return page.evaluate(
     async (script, how) => {
-      await import('/www/element.js');
+      await import('/www/lab/element.js');
       const element = document.createElement('consensus-lab');
       const child = { type: 'text/consensus-lab', text: `\n${script}\n` };
       if (how === 'child') element.append(Object.assign(document.createElement('script'), child));

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { claimOf, ofOriginal, withDescription, plainTitle } from '../../../www/text/about.js';
-import { rulesOf } from '../../../www/text/enabled-rules.js';
+import { claimOf, ofOriginal, withDescription, plainTitle } from '../../../www/lab/text/about.js';
+import { rulesOf } from '../../../www/lab/text/enabled-rules.js';
 import { loadParser } from '../../support/core.mjs';
 
 const { parseScript } = await loadParser();

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { branchName } from '../../../www/element/actions/actions.js';
+import { branchName } from '../../../www/lab/element/actions/actions.js';
 import { loadParser } from '../../support/core.mjs';
 
 const parser = await loadParser();

@@ -51,10 +51,10 @@ class FakeWorker {
 
 const PAGE = new URL('file:///page');
 Object.assign(globalThis, { Worker: FakeWorker, location: PAGE });
-const { inPage, inWorkers, reserveWorkers, warmUp } = await import('../../../www/engine/bus.js');
-const { WORKER } = await import('../../../www/engine/files.js');
+const { inPage, inWorkers, reserveWorkers, warmUp } = await import('../../../www/lab/engine/bus.js');
+const { WORKER } = await import('../../../www/lab/engine/files.js');
 
-/** Buses to close after each test, which stops their watchdogs. @type {Set<import('../../../www/engine/bus.js').Bus>} */
+/** Buses to close after each test, which stops their watchdogs. @type {Set<import('../../../www/lab/engine/bus.js').Bus>} */
 const buses = new Set();
 
 afterEach(() => {
@@ -325,8 +325,8 @@ test('with Trusted Types, one policy is created for the worker’s script', asyn
   };
   Object.assign(globalThis, { trustedTypes });
   // Import a fresh module instance, because the policy is created only once.
-  const address = '../../../www/engine/bus.js?strict';
-  /** @type {typeof import('../../../www/engine/bus.js')} */
+  const address = '../../../www/lab/engine/bus.js?strict';
+  /** @type {typeof import('../../../www/lab/engine/bus.js')} */
   const strict = await import(address);
   const bus = await strict.inWorkers(MODULE, 'raft', { onAnswer: () => {}, onFailure: () => {} });
   bus.post(1, 1, new Uint8Array());

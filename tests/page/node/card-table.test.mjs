@@ -2,13 +2,15 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planLog, shownIndices } from '../../../www/viewer/parts/card-log.js';
-import { bySide, planCard, sidesOf } from '../../../www/viewer/parts/card-table.js';
-import { createSurvey, observe } from '../../../www/viewer/parts/column-plan.js';
+import { planLog, shownIndices } from '../../../www/viewer/table/log.js';
+import { bySide } from '../../../www/viewer/table/table.js';
+import { createSurvey, observe, planColumns } from '../../../www/viewer/table/widths.js';
 
 /** The room of a log beside Role and Term in a card of 290 px, and the scale of the page's font. */
 const ROOM = 11.1;
 const scale = 0.98;
+/** What its column needs beside that. */
+const PADDING = 0.15;
 
 /** "-" is a no-op, and "x=1/2" has term 2. */
 function logOf(text, { first = 1, compacted = 0 } = {}) {
@@ -18,11 +20,16 @@ function logOf(text, { first = 1, compacted = 0 } = {}) {
   });
   return { kind: 'sequence', first, compacted, entries };
 }
-const rowOf = (drawing, more) => ({ status: 'running', cells: [{ drawing, ...more }] });
+const rowOf = (drawing) => ({ cells: [{ drawing, changes: [] }] });
 const writes = (count, term = 1) => Array.from({ length: count }, (_, index) => `x=${index % 10}/${term}`).join(' ');
 
 function planned(...rows) {
-  const plan = planLog(rows, 0, ROOM, { scale });
+  const logs = rows.map(({ cells }) => cells[0].drawing);
+  const last = Math.max(...logs.map(({ first, entries }) => first + entries.length - 1));
+  const differs = ({ label, term }, place) =>
+    logs.some(({ entries }) => entries[place] && (entries[place].label !== label || entries[place].term !== term));
+  const difference = logs[0].entries.findIndex(differs) + 1 || null;
+  const plan = planLog({ rows, columns: [{ focus: { difference, important: [last] } }] }, 0, ROOM + PADDING, { scale });
   assert.ok(plan.places.reduce((sum, { width }) => sum + width, 0) <= ROOM + 1e-9, 'the log fits');
   return plan;
 }
@@ -55,8 +62,6 @@ test('the place where logs differ stays in view, far before their end', () => {
   const rows = [rowOf(logOf('- x=1 x=2')), rowOf(logOf(`- x=1 -/2 ${writes(15, 2)}`))];
   assert.equal(outline(...rows), '… 3t … 16 17 18');
   assert.equal(shownIndices(planned(...rows), '#'), '#3, 16–18');
-  const overwritten = rowOf(rows[1].cells[0].drawing, { drawingWas: rows[0].cells[0].drawing });
-  assert.equal(outline(overwritten, rows[1]), '… 3t … 16 17 18');
 });
 
 test('a snapshot has one place for all that it replaces', () => {
@@ -65,20 +70,15 @@ test('a snapshot has one place for all that it replaces', () => {
 });
 
 test('columns have the same widths whatever their cells hold, and one that does not fit is left out', () => {
-  const columns = ['role', 'term', 'sequence', 'tally'].map((kind, place) => ({
-    kind,
-    title: 'Term',
-    chars: 0,
-    place,
-  }));
-  const setup = { columns, cast: ['A'], parsed: { lines: [] }, appearance: { columns } };
+  const columns = ['role', 'term', 'sequence', 'tally'].map((kind) => ({ kind, title: 'Term', chars: 0 }));
+  const shown = [0, 2, 1, 3].map((rank, index) => ({ index, rank }));
   const widths = (role, term, log) => {
     const cells = [role, term, '', ''].map((text) => ({ text, values: [text] }));
     cells[2].drawing = logOf(log);
-    const [rows, survey] = [[{ node: 0, name: 'A', timers: [], cells }], { ...createSurvey(setup), scale }];
-    observe(survey, setup, rows, [0, 1, 2, 3]);
-    const ranks = new Map([0, 2, 1, 3].map((index, rank) => [index, rank]));
-    return planCard(setup, survey, { ranks, columns: [] }, rows, 22.6).slots.map(({ kind, width }) => [kind, width]);
+    const card = { columns, shown, cast: ['A'], rows: [{ node: 0, name: 'A', cells }] };
+    const survey = { ...createSurvey(card), scale };
+    observe(survey, card);
+    return planColumns(card, survey, 22.6).slots.map(({ kind, width }) => [kind, width]);
   };
   const calm = widths('leader', '1', '');
   assert.deepEqual(widths('pre-candidate', '120', 'greeting=hello'), calm);
@@ -91,29 +91,23 @@ test('columns have the same widths whatever their cells hold, and one that does 
 
 test('a short name with a hyphen gets one line, and a long one wraps', () => {
   const widthOf = (name) => {
-    const setup = { columns: [], cast: [name], parsed: { lines: [] }, appearance: { columns: [] } };
-    return planCard(setup, createSurvey(setup), { ranks: new Map(), columns: [] }, [], 22.6).nameWidth;
+    const card = { shown: [], cast: [name] };
+    return planColumns(card, createSurvey(card), 22.6).nameWidth;
   };
   assert.ok(widthOf('etcd-1') > widthOf('etcd-'));
   assert.equal(widthOf('consul-server-1'), widthOf('consul-'));
 });
 
 test('the rows of each side stand together, in their usual order', () => {
-  const arranged = (partition, down = '') => {
-    const rows = [...'ABCDE'].map((name, node) => ({
-      name,
-      node,
-      status: down.includes(name) ? 'crashed' : 'running',
-    }));
-    const sides = partition.split('|');
-    const cuts = sides.flatMap((side) =>
-      [...side].flatMap((from) => [...sides.join('')].filter((to) => !side.includes(to)).map((to) => ({ from, to }))),
+  const arranged = (...sides) => {
+    const all = [...'ABCDE'].map((name) => ({ name }));
+    const { rows, firsts } = bySide(
+      all,
+      sides.map((side) => [...side]),
     );
-    const { rows: ordered, firsts } = bySide(rows, sidesOf({ rows, cuts }));
-    return ordered.map((row) => (firsts.includes(row) ? '|' : '') + row.name).join('');
+    return rows.map((row) => (firsts.includes(row) ? '|' : '') + row.name).join('');
   };
-  assert.equal(arranged('DB|ECA'), 'ACE|BD');
-  assert.equal(arranged('C|AE|BD'), 'AE|BD|C');
-  assert.equal(arranged('BD|ACE', 'BD'), 'ACE|BD', 'a side stays when its nodes crash');
-  assert.equal(arranged('A|B'), 'ABCDE', 'one cut link is no partition');
+  assert.equal(arranged('ECA', 'DB'), 'ACE|BD');
+  assert.equal(arranged('AE', 'BD', 'C'), 'AE|BD|C');
+  assert.equal(arranged(), 'ABCDE');
 });

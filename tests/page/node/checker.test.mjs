@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startSearch } from '../../../www/engine/checker.js';
+import { startSearch } from '../../../www/lab/engine/checker.js';
 import {
   effortWords,
   endingWords,
@@ -11,11 +11,11 @@ import {
   othersWords,
   progressWords,
   describeAlternatives,
-} from '../../../www/text/checker.js';
-import { describeCounterexample } from '../../../www/text/counterexample.js';
+} from '../../../www/lab/text/checker.js';
+import { describeCounterexample } from '../../../www/lab/text/counterexample.js';
 import { allRuleResults } from '../../../xtask/build/rule-results.mjs';
 
-/** @typedef {import('../../../www/engine/messages.js').SearchStatus} SearchStatus */
+/** @typedef {import('../../../www/lab/engine/messages.js').SearchStatus} SearchStatus */
 
 /** @param {Partial<SearchStatus>} [changed] @returns {SearchStatus} */
 const known = (changed) => ({

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { labelOf, lanesOf } from '../../../www/view/events/clients.js';
-import { pageOf } from '../../../www/view/parts/calls-page.js';
+import { labelOf, lanesOf } from '../../../www/lab/view/events/clients.js';
+import { pageOf } from '../../../www/lab/view/parts/calls-page.js';
 
 const call = (words, node, client) => ({ words, node, client, status: 'done', answer: 'ok', fits: true });
 

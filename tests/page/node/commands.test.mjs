@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createCommands } from '../../../www/element/commands.js';
-import { createPlayer } from '../../../www/element/playback/player.js';
+import { createCommands } from '../../../www/lab/element/commands.js';
+import { createPlayer } from '../../../www/lab/element/playback/player.js';
 import { openRaft } from '../../support/core.mjs';
 
 /** The commands, over parts that record their calls. @param {{isPlaying?: boolean}} [how] */

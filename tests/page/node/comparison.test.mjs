@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { contrastsOf, unshared } from '../../../www/run/failure/comparison.js';
-import { describeCuts } from '../../../www/view/parts/cuts.js';
+import { contrastsOf, unshared } from '../../../www/lab/run/failure/comparison.js';
+import { describeCuts } from '../../../www/lab/view/parts/cuts.js';
 import { openLab } from '../../support/core.mjs';
 
 test('two branches are compared from their fork, by the events that only one of them has', async () => {

@@ -13,7 +13,7 @@ import {
   noteUsedColumns,
   removeColumn,
   shownColumns,
-} from '../../../www/element/table/columns.js';
+} from '../../../www/lab/element/table/columns.js';
 import { loadParser, openLab } from '../../support/core.mjs';
 
 const { parseScript } = await loadParser();
@@ -22,7 +22,7 @@ const { parseScript } = await loadParser();
 async function opened(nodes) {
   const lab = await openLab(`protocol raft\nnodes ${nodes}\nspacing 0ms\nrun 1s`, { seed: '1' });
   await lab.advance({ untilMs: 0, eventsMax: 100 });
-  const shown = { computed: restoreComputed(lab), columnError: '', usedColumns: new Set([0]), columnChoice: new Map() };
+  const shown = { ...freshColumns(), computed: restoreComputed(lab), columnError: '', usedColumns: new Set([0]) };
   const titles = () => {
     const scene = /** @type {any} */ ({ lab, shown, model: { frame: lab.frame() } });
     return shownColumns(scene).map((index) => lab.setup.columns[index]?.title);

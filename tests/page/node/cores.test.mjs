@@ -5,8 +5,9 @@ import assert from 'node:assert/strict';
 import { readFile, readdir } from 'node:fs/promises';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { cards, coreOf, overTransport, version, outlineOf } from '../../../www/engine/cores.js';
+import { cards, coreOf, version, outlineOf } from '../../../www/lab/engine/cores.js';
 import { plugins, protocols, traces } from '../../../pkg/wasm/protocols.js';
+import { openLab } from '../../support/core.mjs';
 
 const ROOT = new URL('../../../', import.meta.url);
 const read = (/** @type {string} */ file) => readFile(new URL(file, ROOT), 'utf8');
@@ -97,16 +98,18 @@ for (const { key, transport, card, glue, module } of protocols) {
     assert.deepEqual([line, column, nearest], [2, 11, transport]);
   });
 
-  test(`a script of ${key} is read by its module`, () => {
+  test(`a script of ${key} is read by its module`, async () => {
+    const overTransport = async (script, word) => (await openLab(script, { transport: word })).setup.script;
+    assert.equal(coreOf(head), key);
     for (const script of [
-      head,
+      `${head}nodes a`,
       `\ufefftitle protocol x\r\n\t protocol \t${card.key}  # another\r\n transport ${transport}\r\nnodes a`,
     ]) {
       assert.equal(coreOf(script), key);
-      assert.equal(coreOf(overTransport(script, transport)), key);
+      assert.equal(coreOf(await overTransport(script, transport)), key);
     }
     assert.equal(
-      overTransport(`protocol ${card.key}\nnodes a`, transport),
+      await overTransport(`protocol ${card.key}\nnodes a`, transport),
       `${head.replace('transport ', 'transport  ')}nodes a`,
     );
   });

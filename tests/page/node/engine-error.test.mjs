@@ -6,8 +6,14 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { afterEach, mock, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { BrokenCoreError, LOAD_TIMEOUT_MS, EngineError, withTimeout } from '../../../www/engine/engine-error.js';
-import { withCrashGuard } from '../../../www/engine/crash-guard.js';
+import {
+  BrokenCoreError,
+  LOAD_TIMEOUT_MS,
+  EngineError,
+  download,
+  withTimeout,
+} from '../../../www/lab/engine/engine-error.js';
+import { withCrashGuard } from '../../../www/lab/engine/crash-guard.js';
 import { protocols } from '../../../pkg/wasm/protocols.js';
 
 afterEach(() => mock.timers.reset());
@@ -22,6 +28,36 @@ test('a hung load times out, and a failed one is reported at once', async () => 
   const first = new EngineError('The first sentence.', 'why');
   await assert.rejects(withTimeout(Promise.reject(first), 'Another.'), (error) => error === first);
   assert.equal(await withTimeout(Promise.resolve(3), 'It could not be loaded.'), 3);
+});
+
+test('a slow download goes on, and one that stalls is aborted', async (t) => {
+  // The clock stays in the past, so that later tests do not wait for this download.
+  mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  const lines = [];
+  t.mock.method(globalThis, 'fetch', async (_, { signal }) => {
+    const start = (line) => {
+      lines.push(line);
+      signal.addEventListener('abort', () => line.error(signal.reason));
+    };
+    return new Response(new ReadableStream({ start }));
+  });
+  const read = (url) =>
+    withTimeout(
+      download(url).then((response) => response.text()),
+      'It could not be loaded.',
+    );
+  const sendThenWait = async (line, ms) => {
+    line.enqueue(new TextEncoder().encode('x'));
+    await new Promise(setImmediate);
+    mock.timers.tick(ms);
+  };
+  const slow = read('slow');
+  for (let part = 0; part < 5; part += 1) await sendThenWait(lines[0], LOAD_TIMEOUT_MS - 1);
+  lines[0].close();
+  assert.equal(await slow, 'xxxxx');
+  const stalled = download('stalled').then((response) => response.text());
+  await sendThenWait(lines[1], LOAD_TIMEOUT_MS);
+  await assert.rejects(stalled, { details: 'Timed out after 30 s.' });
 });
 
 test('a crashed core throws on every call, and a diagnostic does not crash it', () => {
@@ -66,8 +102,7 @@ test('a core that runs out of memory reports it, and its replacement plays the s
     );
   const core = open();
   core.run(1e9, 500);
-  core.chain();
-  const before = core.work();
+  const before = core.view({ of: 'fingerprint' });
   // Exhaust the memory, so that further allocations fail.
   for (let pages = 1 << 15; pages >= 1; pages >>= 1) {
     try {
@@ -84,6 +119,5 @@ test('a core that runs out of memory reports it, and its replacement plays the s
   );
   const next = open();
   next.run(1e9, 500);
-  next.chain();
-  assert.equal(next.work(), before);
+  assert.equal(next.view({ of: 'fingerprint' }), before);
 });

@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { mock, test } from 'node:test';
-import { targetOf } from '../../../www/element/failure/explanation.js';
-import { failureAt } from '../../../www/element/failure/failures.js';
-import { chooseTables } from '../../../www/element/cards/table-series.js';
-import { remedyAt } from '../../../www/element/failure/remedy.js';
-import { explaining } from '../../../www/engine/explaining.js';
-import { placeOf } from '../../../www/text/chain.js';
-import { createSurvey, observe, planColumns } from '../../../www/viewer/parts/column-plan.js';
+import { targetOf } from '../../../www/lab/element/failure/explanation.js';
+import { failureAt } from '../../../www/lab/element/failure/failures.js';
+import { chooseTables } from '../../../www/lab/element/cards/table-series.js';
+import { remedyAt } from '../../../www/lab/element/failure/remedy.js';
+import { explaining } from '../../../www/lab/engine/explaining.js';
+import { placeOf } from '../../../www/lab/text/chain.js';
+import { createSurvey, observe, planColumns } from '../../../www/viewer/table/widths.js';
 import { openLab } from '../../support/core.mjs';
 
 const VOTE_ONCE = readFileSync(new URL('../../scenarios/raft/r-vote-once.txt', import.meta.url), 'utf8');
@@ -37,9 +37,9 @@ test('a chain is kept as the run grows, but not for another failure at the same 
 });
 
 test('a chain costs one summary, since each copies the timeline', async () => {
-  const core = { explain: mock.fn(() => ({})), explains: () => true, explained: () => ({}), status: () => ({}) };
-  await explaining(core).explain(1);
-  assert.equal(core.explain.mock.callCount(), 1);
+  const core = { begin: mock.fn(), view: () => assert.fail('another summary'), work: () => ({}), status: () => ({}) };
+  await explaining(core, { explains: true }).explain(1);
+  assert.equal(core.begin.mock.callCount(), 1);
 });
 
 test('a merged line gives its span, and leads to the table of its last step', () => {
@@ -71,12 +71,13 @@ test('only a rule that the explanation names is said to prevent the failure', as
 
 test('the table makes room for the columns that an explanation is about', async () => {
   const lab = await played(VOTE_ONCE);
-  const { setup } = lab;
-  const { rows } = lab.frame();
-  const survey = createSurvey(setup);
-  observe(survey, setup, rows, []);
-  const shown = (explained) =>
-    planColumns(setup, survey, { columns: [], explained }, rows, 48).slots.map(({ index }) => setup.columns[index]?.id);
+  const { frame } = lab.status();
+  const shown = (shared) => {
+    const card = lab.card({ kind: 'large', frame, since: frame, columns: { shared, nonzero: shared } });
+    const survey = createSurvey(card);
+    observe(survey, card);
+    return planColumns(card, survey, 48, true).slots.map(({ index }) => card.columns[index].id);
+  };
   assert.ok(!shown([]).includes('members'));
   assert.ok(shown(['members']).includes('members'));
 });

@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { toItf } from '../../support/checker.mjs';
-import { isScript } from '../../../www/engine/script-text.js';
+import { isScript } from '../../../www/lab/engine/script-text.js';
 import { csvOf, jsonLinesOf, mermaidOf, shiVizOf } from '../../../www/page/share/export-run.js';
 import { openLab } from '../../support/core.mjs';
 import { readCsv } from '../../support/csv.mjs';
@@ -38,14 +38,17 @@ function readShiViz(file) {
   });
 }
 
-/** @param {import('../../../www/engine/messages.js').Lab} lab */
+/** Unlike `Blob.text`, this keeps the byte order mark. */
+const csvText = async (lab) => Buffer.from(await (await csvOf(lab)).arrayBuffer()).toString();
+
+/** @param {import('../../../www/lab/engine/messages.js').Lab} lab */
 async function checkTextExports(lab) {
   readShiViz((await shiVizOf(lab)).text);
-  const [heads = [], ...rows] = readCsv(await csvOf(lab));
+  const [heads = [], ...rows] = readCsv(await csvText(lab));
   assert.equal(new Set(heads).size, lab.setup.columns.length + 5, 'the headings are distinct');
   assert.ok(rows.length > 0 && rows.every((row) => row.length === heads.length));
   for (const cell of rows.flat()) assert.doesNotMatch(cell, /^([=+@]|-\D)/);
-  const nodes = (await jsonLinesOf(lab))
+  const nodes = (await (await jsonLinesOf(lab)).text())
     .trimEnd()
     .split('\n')
     .flatMap((line) => Object.values(JSON.parse(line).nodes));
@@ -96,13 +99,13 @@ test('every row of a trace that changes has an event, under a host name that Shi
 });
 
 test('the CSV of a trace has its first state, whole cells and no times', async () => {
-  const rows = readCsv(await csvOf(await openLab(sample('cases/itf-formula.itf.json')))).slice(1);
+  const rows = readCsv(await csvText(await openLab(sample('cases/itf-formula.itf.json')))).slice(1);
   assert.deepEqual(
     rows.map((row) => [row[1], row[5]]),
     ["'=1+1", '<b>x</b> *y*', "'@SUM(1,2)", 'one\ntwo'].map((cell) => ['', cell]),
   );
   const long = sample('cases/itf-long-cell.itf.json');
-  const cell = readCsv(await csvOf(await openLab(long))).at(-1)?.[5];
+  const cell = readCsv(await csvText(await openLab(long))).at(-1)?.[5];
   assert.equal(cell?.replaceAll('\u00a0', ' '), JSON.parse(long).states[1].log.join(' '));
 });
 

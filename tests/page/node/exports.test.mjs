@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toJsonLines, toMermaid, toShiViz } from '../../../www/text/exports.js';
+import { toJsonLines, toMermaid, toShiViz } from '../../../www/lab/text/exports.js';
 
 const nodes = [
   { node: 0, name: 'a' },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { formsOf, lineOf } from '../../../www/view/tools/faults.js';
+import { formsOf, lineOf } from '../../../www/lab/view/tools/faults.js';
 
 const DATA = {
   active: [],
@@ -41,15 +41,14 @@ test('a form with no options is not offered', () => {
 
 /**
  * Whether a form can produce a line: fixed words must match, and text fields match anything.
- * @param {import('../../../www/view/tools/faults.js').Form['parts']} parts
+ * @param {import('../../../www/lab/view/tools/faults.js').Form['parts']} parts
  * @param {string} line
  */
 function makes(parts, line) {
-  const plain = (/** @type {string} */ text) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   const pattern = parts
     .map((part) => {
-      if (typeof part === 'string') return plain(part).replaceAll(' ', ' ?');
-      if ('words' in part) return `(?:${part.words.map(plain).join('|')})`;
+      if (typeof part === 'string') return part.split(' ').map(RegExp.escape).join(' ?');
+      if ('words' in part) return `(?:${part.words.map(RegExp.escape).join('|')})`;
       return part.before === undefined ? '.*' : `(?:${part.before}.+)?`;
     })
     .join('');

@@ -6,11 +6,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { freePlayFrom } from '../../../www/run/guides/free-play.js';
-import { withJournal } from '../../../www/run/saved/journal.js';
-import { toMoment } from '../../../www/run/time/moment.js';
-import { reopenRecord } from '../../../www/run/reopen.js';
-import { scriptOf, tryOut } from '../../../www/run/guides/chapter.js';
+import { freePlayFrom } from '../../../www/lab/run/guides/free-play.js';
+import { withJournal } from '../../../www/lab/run/saved/journal.js';
+import { toMoment } from '../../../www/lab/run/time/moment.js';
+import { reopenRecord } from '../../../www/lab/run/reopen.js';
+import { scriptOf, tryOut } from '../../../www/lab/run/guides/chapter.js';
 import { allTours } from '../../../xtask/build/tours.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { openLab } from '../../support/core.mjs';
@@ -32,7 +32,7 @@ function shown(lab) {
 for (const { id, chapters } of allTours()) {
   test(`free play starts at the shown moment of ${id}`, async () => {
     for (const chapter of sampled(chapters, (_, at) => at === chapters.length - 1)) {
-      const lab = withJournal(await openLab(scriptOf(scenario(chapter.scenario), chapter), { seed: '1' }));
+      const lab = withJournal(await openLab(await scriptOf(scenario(chapter.scenario), chapter), { seed: '1' }));
       const assertSame = async () => {
         const free = await leave(lab);
         assert.deepEqual([shown(free.lab), free.notices], [shown(lab), []], chapter.title);

@@ -5,12 +5,12 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import { isNews } from '../../../www/element/cards/home-tables.js';
-import { offersOf } from '../../../www/element/actions/declared-offers.js';
+import { offersOf } from '../../../www/lab/element/actions/declared-offers.js';
 import { layOutRing } from '../../../www/viewer/picture/layout.js';
 import { allHomes } from '../../../xtask/build/homes.mjs';
 import { allScenarios } from '../../../xtask/build/scenarios.mjs';
 import { allTours } from '../../../xtask/build/tours.mjs';
+import { clusterOf } from '../../support/cards.mjs';
 import { openLab } from '../../support/core.mjs';
 
 const addresses = [...allScenarios(), ...allTours()].map(({ id }) => `#${id}`);
@@ -91,20 +91,23 @@ test('a table is news if one of its own columns has changed, or if it has an ans
   const script = 'protocol raft\nnodes a b c\nat 20s write x=1 to a\nat 30s read x at a\nrun 40s';
   const lab = await openLab(script, { seed: '1' });
   await lab.finish();
-  const between = (fromMs, toMs, tables) =>
-    isNews(lab, { tables }, { since: lab.frameAt(fromMs, 'all'), frame: lab.frameAt(toMs, 'all') });
-  assert.equal(between(15_000, 19_000, { log: 1 }), false);
-  const stored = (await lab.clients())[0].answeredMs - 1;
-  assert.equal(between(19_000, stored, { log: 1 }), true);
-  assert.equal(between(19_000, stored, { role: 1 }), false);
-  assert.equal(between(29_000, 39_000, { role: 1 }), true);
+  const between = (fromMs, toMs, columns) => {
+    const [last, end] = [fromMs, toMs].map((ms) => lab.frameAt(ms, 'all'));
+    return lab.newTables({ last, columns }).frames.filter((frame) => frame <= end).length;
+  };
+  assert.equal(between(15_000, 19_000, ['log']), 0);
+  assert.ok(between(19_000, 29_000, ['log']) > 0);
+  assert.equal(between(19_000, 29_000, ['role']), 1, 'the write is answered');
+  assert.ok(lab.tables().at(-1) > lab.frameAt(29_000, 'all'));
+  assert.equal(between(29_000, 39_000, ['role']), 0, 'the read has only been asked');
   lab.dispose();
 });
 
-test('in the picture, a newcomer moves no node and covers none', () => {
+test('in the picture, a newcomer moves no node and covers none', async () => {
   const size = { width: 17, height: 9 };
-  const { places, radius } = layOutRing(4, 6, size);
-  assert.deepEqual(places.slice(0, 4), layOutRing(4, 4, size).places);
+  const layoutOf = async (count) => layOutRing((await (await clusterOf(4, count)).cardWith()).ring, size);
+  const { places, radius } = await layoutOf(6);
+  assert.deepEqual(places.slice(0, 4), (await layoutOf(4)).places);
   for (const [index, { x, y }] of places.entries()) {
     assert.ok(Math.min(x, y, size.width - x, size.height - y) >= radius);
     for (const other of places.slice(0, index)) assert.ok(Math.hypot(x - other.x, y - other.y) > 2 * radius);

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createInView } from '../../../www/viewer/parts/in-view.js';
+import { createInView } from '../../../www/viewer/table/in-view.js';
 
 test('an off-screen row is rendered when it comes into view, or when the table is idle', ({ mock }) => {
   mock.timers.enable({ apis: ['setTimeout'] });
@@ -18,7 +18,7 @@ test('an off-screen row is rendered when it comes into view, or when the table i
   Object.assign(globalThis, { window: globalThis, IntersectionObserver });
   /** @type {any[]} */
   const rows = [0, 1, 2].map(() => ({ isConnected: true, text: '' }));
-  const inView = createInView(/** @type {HTMLElement} */ ({}));
+  const inView = createInView();
   const shown = () => rows.map(({ text }) => text).join('');
   const draw = (/** @type {string} */ text, count = 50) => {
     const inTime = inView.begin(count);

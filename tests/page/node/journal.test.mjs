@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { replay, runTo, withJournal } from '../../../www/run/saved/journal.js';
+import { prepareTrail, replay, runTo, withJournal } from '../../../www/lab/run/saved/journal.js';
 import { openRaft } from '../../support/core.mjs';
 
 const SCRIPT = 'nodes b c d\nrun 60s\n';
@@ -20,7 +20,7 @@ async function playedLab() {
   return lab;
 }
 
-/** @param {import('../../../www/run/saved/journal.js').JournalledLab} lab @returns {import('../../../www/run/saved/record.js').Record} */
+/** @param {import('../../../www/lab/run/saved/journal.js').JournalledLab} lab @returns {import('../../../www/lab/run/saved/record.js').Record} */
 function recordOf(lab) {
   const { branch, frame, branches } = lab.status();
   const { version, title, script, seed } = lab.setup;
@@ -96,26 +96,15 @@ test('a replay restores the branches and the shown frame', async () => {
 });
 
 test('an action at the end of a branch is replayed at its time, without a new branch', async () => {
-  const core = await openRaft(SCRIPT);
-  /** @type {unknown[][]} */
-  const done = [];
-  const lab = {
-    ...core,
-    act: (/** @type {string} */ line, /** @type {unknown} */ at) => {
-      done.push([line, at]);
-      return core.act(line);
-    },
-  };
+  const lab = await openRaft(SCRIPT);
   const before = withJournal(await openRaft(SCRIPT));
   await runTo(before, 20, ALIVE);
   await before.act('crash c', { timeMs: 9000 });
   await before.act('restart c');
   const { forks, struck } = await replay(lab, recordOf(before), ALIVE);
   assert.deepEqual([forks.size, struck.size], [0, 0]);
-  assert.deepEqual(done, [
-    ['crash c', { timeMs: 9000 }],
-    ['restart c', {}],
-  ]);
+  assert.match(lab.script(), /crash c\n.*restart c/);
+  assert.deepEqual([lab.script(), lab.status()], [before.script(), before.status()]);
 });
 
 test('a replay restores removed actions and deleted branches', async () => {
@@ -135,22 +124,15 @@ test('a replay restores removed actions and deleted branches', async () => {
 
 test('a replay finishes a run only if it had a verdict', async () => {
   for (const isDecided of [true, false]) {
-    const core = await openRaft(SCRIPT);
-    let finishes = 0;
-    const finish = async () => {
-      finishes += 1;
-      return core.status();
-    };
-    const branches = [{ frames: 10, isDecided }];
-    const record = { ...recordOf(withJournal(core)), branches };
-    await replay({ ...core, finish }, record, ALIVE);
-    assert.equal(finishes, isDecided ? 1 : 0);
+    const lab = await openRaft(SCRIPT);
+    await replay(lab, { ...recordOf(withJournal(lab)), branches: [{ frames: 10, isDecided }] }, ALIVE);
+    assert.equal(lab.status().frames, isDecided ? (await (await openRaft(SCRIPT)).finish()).frames : 10);
   }
-  const core = await openRaft('nodes b c d\nrun 5s\nat 5s crash d\nexpect role b is follower\n');
-  const before = withJournal(core);
+  const script = 'nodes b c d\nrun 5s\nat 5s crash d\nexpect role b is follower\n';
+  const [before, after] = [withJournal(await openRaft(script)), await openRaft(script)];
   const { frames } = await before.finish();
-  const record = { ...recordOf(before), branches: [{ frames, isDecided: true }] };
-  await replay({ ...core, finish: () => assert.fail('it has a verdict already') }, record, ALIVE);
+  await replay(after, { ...recordOf(before), branches: [{ frames, isDecided: true }] }, ALIVE);
+  assert.deepEqual(after.status(), before.status());
 });
 
 test('closing the lab stops a replay', async () => {
@@ -206,4 +188,33 @@ test('a replay stops at the first action that cannot be repeated, and says why',
     assert.deepEqual({ failure, branch: lab.status().branch }, expected);
     assert.deepEqual([lab.status().frame, removed.size], [25, 0]);
   }
+});
+
+test('a line that is impossible until the user acts is not skipped before its time', async () => {
+  const script = 'nodes b c d\nat 3001ms restart c\nrun 60s\n';
+  const before = withJournal(await openRaft(script));
+  await before.advance({ untilMs: 3000, eventsMax: 10_000 });
+  await before.act('crash c', { timeMs: 3000 });
+  await before.advance({ untilMs: 4000, eventsMax: 10_000 });
+  assert.deepEqual([before.status().notices, before.frame().rows[1].status], [[], 'running']);
+  const after = await openRaft(script);
+  await replay(after, recordOf(before), ALIVE);
+  assert.equal(after.frame().fingerprint, before.frame().fingerprint);
+});
+
+test('trails that are begun before and after a run has grown are both finished', async () => {
+  const real = await openRaft(SCRIPT);
+  let slices = 0;
+  // Each slice is as short as it can be.
+  const trail = (branch, frames) => {
+    slices += 1;
+    assert.ok(slices < 1000, 'each undoes the work of the other');
+    return real.trail(branch, frames, 0);
+  };
+  const grow = () => real.advance({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax: 3000 });
+  await grow();
+  const early = prepareTrail({ ...real, trail });
+  await grow();
+  await Promise.all([early, prepareTrail({ ...real, trail })]);
+  assert.notEqual(real.trail(0, real.status().frames, 0), null);
 });

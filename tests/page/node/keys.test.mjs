@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commandFor } from '../../../www/element/input/keys.js';
+import { commandFor } from '../../../www/lab/element/input/keys.js';
 
-/** @param {string} key @param {Partial<import('../../../www/element/input/keys.js').Press>} [more] */
+/** @param {string} key @param {Partial<import('../../../www/lab/element/input/keys.js').Press>} [more] */
 const press = (key, more = {}) => commandFor({ key, shift: false, isModified: false, on: 'none', ...more });
 
 test('player keys step through frames', () => {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LabError } from '../../../www/engine/lab.js';
+import { LabError } from '../../../www/lab/engine/lab.js';
 import { openLab } from '../../support/core.mjs';
 
 const SCRIPT = 'protocol watercraft\nnodes a b c\nseed 7\nrun 20s';

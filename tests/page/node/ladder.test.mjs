@@ -4,8 +4,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ladderData } from '../../../www/element/tools/ladder.js';
-import { replayWith } from '../../../www/run/saved/replay.js';
+import { ladderData } from '../../../www/lab/element/tools/ladder.js';
+import { replayWith } from '../../../www/lab/run/saved/replay.js';
 import { openLab } from '../../support/core.mjs';
 
 /** Presses the button up to the last step. @returns the button’s labels, by the step that each led to */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { crc32 } from '../../../www/engine/crc32.js';
-import { readLink, writeLink } from '../../../www/run/saved/link.js';
+import { crc32 } from '../../../www/runtime/crc32.js';
+import { readLink, writeLink } from '../../../www/lab/run/saved/link.js';
 
 const kept = {
   version: '0.1.0',
@@ -20,7 +20,7 @@ const kept = {
 const DAMAGED = { error: 'This link is damaged. Copy it again.' };
 const INCOMPLETE = { error: 'This link is incomplete. Copy all of it.' };
 
-/** How many bytes a link carries. @param {import('../../../www/run/saved/link.js').Kept} wanted */
+/** How many bytes a link carries. @param {import('../../../www/lab/run/saved/link.js').Kept} wanted */
 async function bytesOf(wanted) {
   const packed = Buffer.from((await writeLink(wanted)).slice('#v1.'.length), 'base64url').subarray(8);
   return inflateRawSync(packed).length;

@@ -4,13 +4,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createPace } from '../../../www/run/play/pace.js';
-import { FOLLOW, createPlayback } from '../../../www/run/play/playback.js';
-import { createQueue } from '../../../www/run/play/queue.js';
+import { createPace } from '../../../www/lab/run/play/pace.js';
+import { FOLLOW, createPlayback } from '../../../www/lab/run/play/playback.js';
+import { createQueue } from '../../../www/lab/run/play/queue.js';
 import { placeFlights } from '../../../www/viewer/picture/flights.js';
-import { layOut } from '../../../www/viewer/picture/layout.js';
-import { cards } from '../../../www/engine/cores.js';
-import { toMoment } from '../../../www/run/time/moment.js';
+import { layOut } from '../../../www/lab/view/picture/layout.js';
+import { cards } from '../../../www/lab/engine/cores.js';
+import { toMoment } from '../../../www/lab/run/time/moment.js';
 import { openLab } from '../../support/core.mjs';
 import { createTicker } from '../../support/fake-playback.js';
 
@@ -41,9 +41,10 @@ for (const { key: protocol, live } of cards) {
       await ticker.pass(TICK_MS);
       await exclusive(() => new Promise(setImmediate));
       if (ticker.now() % 500 !== 0) continue;
-      const moment = { messages: lab.messages(80), atMs: playback.position(), frame: lab.frame() };
-      const layout = layOut(moment.frame.rows.length, { width: 30, height: 30 });
-      if (placeFlights(moment, layout).length > 0) seen += 1;
+      const { frame } = lab.status();
+      const card = lab.card({ kind: 'large', frame, since: frame - 1, isPlaying: true });
+      const layout = layOut(card.ring, { width: 30, height: 30 });
+      if (placeFlights({ card, atMs: playback.position() }, layout).length > 0) seen += 1;
     }
     lab.dispose();
     context.diagnostic(`${seen} of 20`);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { toLine } from '../../../www/run/time/moment.js';
+import { toLine } from '../../../www/lab/run/time/moment.js';
 
 // Read the lab's files from the local folder.
 Object.assign(globalThis, {
@@ -12,7 +12,7 @@ Object.assign(globalThis, {
   fetch: async (/** @type {URL} */ url) =>
     new Response(readFileSync(fileURLToPath(url)), { headers: { 'content-type': 'application/wasm' } }),
 });
-const { openLab } = await import('../../../www/engine/lab.js');
+const { openLab } = await import('../../../www/lab/engine/lab.js');
 const SCRIPT = `protocol raft
 nodes    Jean Michel Zoé
 seed     1

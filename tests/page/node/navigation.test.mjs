@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createQueue } from '../../../www/run/play/queue.js';
-import { createNavigation } from '../../../www/run/play/navigation.js';
+import { createQueue } from '../../../www/lab/run/play/queue.js';
+import { createNavigation } from '../../../www/lab/run/play/navigation.js';
 import { openRaft } from '../../support/core.mjs';
 
 /** @param {string} script */

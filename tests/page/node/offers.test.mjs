@@ -4,11 +4,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { linesOf } from '../../../www/element/actions/requests.js';
-import { cards } from '../../../www/engine/cores.js';
-import { nextNumber, offersOf, requestTo } from '../../../www/element/actions/declared-offers.js';
-import { piecesOf } from '../../../www/run/request-defaults.js';
-import { usualFaults, usualRequest } from '../../../www/element/actions/usual-offers.js';
+import { linesOf } from '../../../www/lab/element/actions/requests.js';
+import { cards } from '../../../www/lab/engine/cores.js';
+import { nextNumber, offersOf, requestTo } from '../../../www/lab/element/actions/declared-offers.js';
+import { piecesOf } from '../../../www/lab/run/request-defaults.js';
+import { usualFaults, usualRequest } from '../../../www/lab/element/actions/usual-offers.js';
 import { allHomes } from '../../../xtask/build/homes.mjs';
 import { openLab } from '../../support/core.mjs';
 

@@ -4,15 +4,15 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { captureRun } from '../../../www/run/saved/capture.js';
-import { captureLink } from '../../../www/run/saved/capture-link.js';
-import { runTo, withJournal } from '../../../www/run/saved/journal.js';
-import { readRecord } from '../../../www/run/saved/record.js';
-import { writeLink } from '../../../www/run/saved/link.js';
-import { openWanted } from '../../../www/run/open.js';
+import { captureRun } from '../../../www/lab/run/saved/capture.js';
+import { captureLink } from '../../../www/lab/run/saved/capture-link.js';
+import { runTo, withJournal } from '../../../www/lab/run/saved/journal.js';
+import { readRecord } from '../../../www/lab/run/saved/record.js';
+import { writeLink } from '../../../www/lab/run/saved/link.js';
+import { openWanted } from '../../../www/lab/run/open.js';
 import { RAFT, openLab } from '../../support/core.mjs';
 
-/** @param {number} frame @param {import('../../../www/run/saved/journal.js').Watcher} watcher */
+/** @param {number} frame @param {import('../../../www/lab/run/saved/journal.js').Watcher} watcher */
 async function openLink(frame, watcher) {
   const script = `${RAFT}nodes b c d\n`;
   const seen = { frames: frame, isEnded: true, branch: '', tab: '' };
@@ -36,7 +36,8 @@ test('progress is reported, and cancelling shows the frame reached so far', asyn
     reports.map(([, target]) => target),
     [1_000_000, 1_000_000, 1_000_000],
   );
-  assert.ok(frame > 0 && frame < 1_000, `frame ${frame}`);
+  const [cancelledAt] = reports.at(-1);
+  assert.ok(frame > 0 && frame < cancelledAt + 1_000, `frame ${frame}, cancelled at ${cancelledAt}`);
   assert.deepEqual(notices, [`The link leads to step 1000000, but this run was stopped at step ${frame}.`]);
 });
 
@@ -90,15 +91,19 @@ test('a long saved run keeps its last action, and its replay can be stopped', as
   await lab.act('crash c');
   const { record } = readRecord(captureRun(lab, { isFree: true, address: '' }, { hasTrails: false }).text);
   const differences = [];
+  let reported = 0;
+  const onProgress = (frames) => {
+    reported = frames;
+  };
   const reopen = (isCancelled) => {
     const past = { record: Promise.resolve(record), refuse: assert.fail, onDiffer: (why) => differences.push(why) };
-    return openWanted({ past, fragment: '', opener: { openLab }, watcher: { onProgress() {}, isCancelled } }, signal);
+    return openWanted({ past, fragment: '', opener: { openLab }, watcher: { onProgress, isCancelled } }, signal);
   };
   const whole = await reopen(() => false);
   assert.deepEqual([whole.lab.script(), whole.notices, differences], [lab.script(), [], []]);
-  let calls = 0;
-  const stopped = await reopen(() => (calls += 1) > 3);
-  assert.ok(stopped.lab.status().frames < 1000);
+  reported = 0;
+  const stopped = await reopen(() => reported > 0);
+  assert.ok(stopped.lab.status().frames < reported + 1000);
   assert.deepEqual(stopped.notices, ['The replay was stopped. The last 1 of its 1 actions were not repeated.']);
   assert.deepEqual(differences, [true], 'the page keeps the original');
 });

@@ -2,11 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createMarks, eachAction } from '../../../www/run/time/marks.js';
-import { appended, nextTable, tablesToEnd } from '../../../www/run/time/tables.js';
+import { eachAction, marksOf } from '../../../www/lab/run/time/marks.js';
+import { appended, nextTable } from '../../../www/lab/run/time/tables.js';
 import { cardsInView } from '../../../www/viewer/cards/strip.js';
 import { proseParts } from '../../../www/viewer/parts/prose.js';
-import { throughHubs } from '../../../www/viewer/picture/ground.js';
 import { openLab } from '../../support/core.mjs';
 
 test('only the cards in view and their neighbours are built, however many tables there are', () => {
@@ -24,28 +23,28 @@ test('Back and Forward go from table to table, also from a frame between two', (
   assert.deepEqual(from(20), [3, 8, undefined, undefined]);
 });
 
-test('the last frame is a table only if it shows a change', () => {
-  const frame = ({ since }) => ({ rows: [{ statusWas: '', cells: [{ isChanged: since < 10 }] }] });
-  const lab = { tables: () => [3, 8], frame, setup: { columns: [{}] } };
-  assert.deepEqual(tablesToEnd(lab, { frames: 12 }), [3, 8, 12]);
-  assert.deepEqual(tablesToEnd(lab, { frames: 12 }, 10), [3, 8]);
-  assert.deepEqual(tablesToEnd(lab, { frames: 8 }), [3, 8]);
+test('the last frame is a table only if the run has ended and it shows a change', async () => {
+  const lab = await openLab('protocol raft\nnodes a b c\nat 20s write x=1 to a\nrun 40s', { seed: '1' });
+  const added = new Set();
+  while (lab.status().timeMs < 30_000) {
+    const { frames } = await lab.advance({ untilMs: 40_000, eventsMax: 1 });
+    const usual = lab.tables();
+    const since = usual.at(-1) ?? 0;
+    if (since === frames) continue;
+    const { isKey, rows } = lab.frame({ frame: frames, since });
+    const isShown = ({ isChanged }, index) => isChanged && !lab.setup.columns[index].isDetail;
+    const isNew = isKey || rows.some(({ statusWas, cells }) => statusWas !== '' || cells.some(isShown));
+    assert.deepEqual(lab.newTables({ isEnded: true }).frames, isNew ? [...usual, frames] : usual);
+    assert.deepEqual(lab.newTables({ isEnded: true, last: frames }).frames, []);
+    added.add(isNew);
+  }
+  assert.equal(added.size, 2);
+  lab.dispose();
 });
 
 test('tables are only appended, even if the new choice has earlier ones', () => {
   const tables = appended(appended([], [3, 8]), [2, 5, 9]);
   assert.equal(tables.map(({ since, frame }) => `${since}-${frame}`).join(), '0-3,3-8,8-9');
-});
-
-test('the picture shows that traffic goes through a hub, also one that has crashed', () => {
-  const mesh = ['01', '02', '12'].map(([a, b]) => ({ a: Number(a), b: Number(b), look: 'open' }));
-  const looks = (status, column) => {
-    const rows = [...'abc'].map((name, at) => ({ name, status: at ? 'running' : status, cells: [{ values: ['a'] }] }));
-    return throughHubs(mesh, rows, column).map(({ look }) => look);
-  };
-  assert.deepEqual(looks('running', 0), ['open', 'open', 'idle']);
-  assert.deepEqual(looks('crashed', 0), ['lost', 'lost', 'idle']);
-  assert.deepEqual(looks('running', -1), ['open', 'open', 'open']);
 });
 
 test('a short node name is set apart, but not the article or a quotation', () => {
@@ -62,13 +61,12 @@ test('a short node name is set apart, but not the article or a quotation', () =>
 test('cuts at one instant share a mark, which keeps every action', async () => {
   const lab = await openLab('protocol raft\nnodes a b c\nrun 1s', { seed: '1' });
   await lab.finish();
-  const marksAt = createMarks(lab);
-  const before = marksAt(lab.status());
-  assert.equal(marksAt(lab.status()), before, 'unchanged marks are the same array');
+  const before = marksOf(lab);
+  assert.equal(marksOf(lab), before, 'unchanged marks are the same array');
   await lab.act('cut a - b');
-  marksAt(lab.status());
+  marksOf(lab);
   await lab.act('cut a - c');
-  const added = marksAt(lab.status()).slice(before.length);
+  const added = marksOf(lab).slice(before.length);
   assert.deepEqual([added.length, added[0].frame, eachAction(added).length], [1, lab.status().frame, 2]);
   const { headline, label } = lab.caption({ since: added[0].frame - 2, frame: added[0].frame });
   assert.deepEqual([headline, label], ['a is cut off from b and c', 'a cut off']);

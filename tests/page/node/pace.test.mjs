@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createPace, rateOf } from '../../../www/run/play/pace.js';
+import { createPace, rateOf } from '../../../www/lab/run/play/pace.js';
 
-/** @typedef {import('../../../www/engine/messages.js').Message} Message */
+/** @typedef {import('../../../www/lab/engine/messages.js').Message} Message */
 /** @param {number} flightMs @param {Message['fate']} [fate] */
 const message = (flightMs, fate = 'in flight') => /** @type {Message} */ ({ fate, sentMs: 100, dueMs: 100 + flightMs });
 
@@ -19,7 +19,7 @@ test('while nothing is in flight time speeds up, by at most eight times', () => 
   let messages = [];
   const pace = createPace({ messages: () => messages });
   const at = (/** @type {number} */ frame) =>
-    /** @type {import('../../../www/engine/messages.js').Status} */ ({ branch: 0, frame });
+    /** @type {import('../../../www/lab/engine/messages.js').Status} */ ({ branch: 0, frame });
   const quiet = [pace(at(1), 300), pace(at(1), 300), pace(at(1), 30_000)];
   assert.deepEqual(quiet, [2, 3, 8]);
   messages = [message(120)];

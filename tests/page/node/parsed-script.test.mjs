@@ -4,8 +4,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadCore } from '../../../www/engine/cores.js';
-import { textOf } from '../../../www/engine/script.js';
+import { loadCore } from '../../../www/lab/engine/cores.js';
+import { textOf } from '../../../www/lab/engine/script.js';
 import { allRuleResults } from '../../../xtask/build/rule-results.mjs';
 import { RAFT, openLab, openRaft } from '../../support/core.mjs';
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createPlayback } from '../../../www/run/play/playback.js';
+import { createPlayback } from '../../../www/lab/run/play/playback.js';
 import { createTicker } from '../../support/fake-playback.js';
 
 /** A fake core whose advances stay pending until the test settles them. */
@@ -22,7 +22,7 @@ function createCore() {
   return {
     at,
     asked,
-    lab: /** @type {import('../../../www/run/play/playback.js').PlayedLab} */ (/** @type {unknown} */ (lab)),
+    lab: /** @type {import('../../../www/lab/run/play/playback.js').PlayedLab} */ (/** @type {unknown} */ (lab)),
   };
 }
 

@@ -4,8 +4,8 @@
 
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { FOLLOW, createPlayback } from '../../../www/run/play/playback.js';
-import { createQueue } from '../../../www/run/play/queue.js';
+import { FOLLOW, createPlayback } from '../../../www/lab/run/play/playback.js';
+import { createQueue } from '../../../www/lab/run/play/queue.js';
 import { openRaft } from '../../support/core.mjs';
 import { createTicker, every, createFakePlayback } from '../../support/fake-playback.js';
 
@@ -42,6 +42,21 @@ test('at 1× a second of real time is a second of the run', async () => {
   for (let at = 0; at < 100; at += 1) await ticker.pass(20);
   assert.equal(playback.position(), 2000);
   assert.ok(lab.status().timeMs <= 2000 && lab.status().timeMs > 1400, `${lab.status().timeMs}`);
+});
+
+test('Play starts at the shown frame, even while the run is being recorded ahead of it', async (context) => {
+  const { lab, ticker, playback } = await stage('nodes a b c');
+  let nowMs = 0;
+  const hurried = context.mock.method(performance, 'now', () => (nowMs += 5));
+  const recording = lab.advance({ untilMs: 600_000, eventsMax: Infinity, returns: true });
+  while (lab.status().endMs < 5000) await new Promise(setImmediate);
+  const { frame, timeMs, endMs } = lab.status();
+  playback.play();
+  hurried.mock.restore();
+  assert.ok(endMs < (await recording).endMs, 'the recording was still going on');
+  assert.deepEqual([frame, timeMs], [0, 0]);
+  await ticker.pass(100);
+  assert.equal(playback.position(), 100);
 });
 
 test('a speed multiplies the time', async () => {

@@ -4,19 +4,16 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, test } from 'node:test';
-import { describeResult } from '../../../www/element/tools/random-faults.js';
-import { loadChecker, openLab } from '../../../www/engine/lab.js';
-import { withJournal } from '../../../www/run/saved/journal.js';
+import { describeResult } from '../../../www/lab/element/tools/random-faults.js';
+import { openLab } from '../../../www/lab/engine/lab.js';
+import { withJournal } from '../../../www/lab/run/saved/journal.js';
 import {
   findSeed,
   chaosLine,
   defaultAmounts,
   runWithFaults,
-  scriptOf,
-  shrinkFaults,
-  extractFaults,
-} from '../../../www/run/play/random-faults.js';
-import { withoutChecker } from '../../../www/run/failure/without-checker.js';
+  minimiseFaults,
+} from '../../../www/lab/run/play/random-faults.js';
 
 // Node.js cannot fetch `file:` URLs, which is how the core is loaded.
 const browserFetch = globalThis.fetch;
@@ -26,7 +23,6 @@ after(() => {
 });
 
 const { signal } = new AbortController();
-const nothing = () => {};
 const open = (/** @type {string} */ script) => openLab(script, { engine: 'in-page' });
 const FAULTS = /** @type {const} */ ({ seed: 1, crashes: 'some', cuts: 'some', losses: 'none', forMs: 60_000 });
 /** A partitioned node comes back as a host, and no host steps down. */
@@ -50,37 +46,37 @@ async function played(script, openScript = open) {
   return { lab, start: { branch, frame, timeMs: Math.floor(endMs) + 30 } };
 }
 
-/** @param {Awaited<ReturnType<typeof played>>['lab']} lab */
-const recordOf = (lab) => ({ ...lab.lastSeen(), isFree: false, address: '' });
-
 test('a failing seed is found, and its faults are shrunk', async () => {
   const { lab, start } = await played(TWO_HOSTS);
-  /** @type {number[]} */
-  const tried = [];
-  const run = { record: recordOf(lab), start };
-  const { seed, failsWithoutFaults } = await findSeed(open, run, FAULTS, signal, (one) => tried.push(one));
-  assert.ok(seed !== null && !failsWithoutFaults && tried.at(-1) === seed && tried[0] === 1);
+  const { seed, run } = await findSeed(lab, start, FAULTS, signal);
+  assert.ok(seed !== null && run.failure);
   await lab.act(chaosLine({ ...FAULTS, seed }), { timeMs: start.timeMs });
-  const faulted = await runWithFaults(lab, FAULTS, signal);
-  assert.equal(faulted.failure?.property, 'one_host');
+  const faulted = await runWithFaults(lab, { ...FAULTS, seed }, signal);
+  assert.equal(faulted.run.failure?.property, 'one_host');
+  assert.deepEqual(faulted.run.failure, run.failure, 'it is shown as it was found');
   const { kind, title, text } = describeResult(faulted);
   assert.match(
     `${kind} ${title} ${text}`,
     /^fails Violated after 1 min .*\(\d+ faults, \d+ changes of leader\) “.*host/,
   );
-  const pieces = extractFaults(lab, { from: faulted.from, failure: faulted.failure });
-  assert.ok(pieces.faults.length > 50, `${pieces.faults.length}`);
-  const few = await shrinkFaults(open, pieces, signal, nothing);
-  assert.ok(few && few.faults.length > 0 && few.faults.length <= 4, few?.faults.join('\n'));
+  const { branch } = lab.status();
+  const few = await minimiseFaults(lab, branch, faulted.run, signal);
+  assert.ok(few.all > 50 && few.left > 0 && few.left <= 4, JSON.stringify(few));
   const stop = new AbortController();
-  const some = await shrinkFaults(open, pieces, stop.signal, (left) => left < pieces.faults.length && stop.abort());
-  assert.ok(few.faults.length < some.faults.length && some.faults.length < pieces.faults.length, 'the best so far');
-  for (const index of few.faults.keys())
-    assert.equal(await shrinkFaults(open, { ...few, faults: few.faults.toSpliced(index, 1) }, signal, nothing), null);
-  const again = await open(scriptOf(few, 'Few faults'));
-  const { outcome } = await again.finish();
+  const stopOnProgress = ({ minimal }) => minimal?.left < few.all && stop.abort();
+  const some = await minimiseFaults(lab, branch, faulted.run, stop.signal, stopOnProgress);
+  assert.ok(some.script && few.left <= some.left && some.left < few.all, 'the best so far');
+  const outcomeOf = async (lines) => (await (await open(lines.join('\n'))).finish()).outcome;
+  const lines = few.script.split('\n');
+  const outcome = await outcomeOf(lines);
   assert.deepEqual([outcome.status, outcome.expectations[0]?.text], ['broken', 'property one_host']);
-  for (const one of [lab, again]) one.dispose();
+  const faults = [...lines.keys()].filter((index) => /^at \S+ +(crash|cut|partition) /.test(lines[index]));
+  assert.notDeepEqual(faults, []);
+  for (const index of faults) {
+    const fewer = await outcomeOf(lines.toSpliced(index, 1)).catch(() => null);
+    assert.notEqual(fewer?.status, 'broken', lines[index]);
+  }
+  lab.dispose();
 });
 
 test('random faults in the past are searched as they will be shown, regardless of later actions', async () => {
@@ -88,11 +84,11 @@ test('random faults in the past are searched as they will be shown, regardless o
   await lab.act('crash b', { timeMs: start.timeMs });
   await lab.advance({ untilMs: 9000, eventsMax: 10_000 });
   lab.seek(start.frame);
-  const { seed } = await findSeed(open, { record: recordOf(lab), start }, FAULTS, signal, nothing);
+  const { seed } = await findSeed(lab, start, FAULTS, signal);
   assert.ok(seed !== null);
   lab.seek(start.frame, start.branch);
   await lab.act(chaosLine({ ...FAULTS, seed }), { timeMs: start.timeMs });
-  assert.ok((await runWithFaults(lab, FAULTS, signal)).failure);
+  assert.ok((await runWithFaults(lab, FAULTS, signal)).run.failure);
   lab.dispose();
 });
 
@@ -102,15 +98,15 @@ test('a run that fails without faults is reported, and a superseded search ends'
     'run 90s',
   );
   const { lab, start } = await played(script);
-  const found = await findSeed(open, { record: recordOf(lab), start }, { ...FAULTS, forMs: 90_000 }, signal, nothing);
-  assert.deepEqual([found.seed, found.failsWithoutFaults], [null, true]);
+  const found = await findSeed(lab, start, { ...FAULTS, forMs: 90_000 }, signal);
+  assert.deepEqual([found.seed, Boolean(found.run?.failure)], [null, true]);
   const calm = await played('protocol raft\nnodes a b c\nseed 1\nat 6s calm\nrun 90s');
   await calm.lab.act(chaosLine(FAULTS), { timeMs: calm.start.timeMs });
-  assert.equal((await runWithFaults(calm.lab, FAULTS, signal)).failure, null);
-  calm.lab.seek(calm.lab.status().frames);
-  const idle = describeResult(await runWithFaults(calm.lab, { seed: 1, forMs: 100 }, signal));
+  assert.equal((await runWithFaults(calm.lab, FAULTS, signal)).run.failure, null);
+  const { lab: quiet } = await played('protocol raft\nnodes a b c\nseed 1\nrun 90s');
+  const idle = describeResult(await runWithFaults(quiet, { seed: 1, forMs: 100 }, signal));
   assert.match(`${idle.kind} ${idle.title}: ${idle.text}`, /^open .*undecided: No fault happened/);
-  for (const one of [lab, calm.lab]) one.dispose();
+  for (const one of [lab, calm.lab, quiet]) one.dispose();
 });
 
 test('a cluster that survives random faults is reported as passing', async () => {
@@ -122,20 +118,6 @@ test('a cluster that survives random faults is reported as passing', async () =>
   lab.dispose();
 });
 
-test('a property that has not converged, or could not be checked, leaves the run undecided', async () => {
-  const { FaultSession } = await loadChecker();
-  for (const [status, why] of Object.entries({ open: /^Not converged yet: It\./, unchecked: /^Not checked: It\./ })) {
-    const session = new FaultSession(false);
-    const run = { seed: 1, frames: 9, faults: 2, properties: [{ id: 'it', title: 'It', status, violatedAt: null }] };
-    assert.deepEqual(
-      ['faults', 'ended'].map((phase) => session.observe({ ...run, phase })),
-      [false, true],
-    );
-    assert.equal(session.conclusion().verdict, 'undecided');
-    assert.match(session.conclusion().summary, why);
-  }
-});
-
 const planted = (file) => readFile(new URL(`../../data/planted/progress/${file}`, import.meta.url), 'utf8');
 const opener = (core) => (script) => openLab(script, { engine: 'in-page', core });
 
@@ -145,7 +127,7 @@ test('random faults have the verdicts of the command line', async () => {
     const openOwn = opener({ js });
     const { lab, start } = await played(`protocol ${name}\nnodes a b c\nseed 1\nrun 5s`, openOwn);
     const profile = { ...FAULTS, ...defaultAmounts(lab), forMs: 20_000, seeds: verdict === 'violated' ? 6 : 2 };
-    const { conclusion } = await findSeed(openOwn, { record: recordOf(lab), start }, profile, signal, nothing);
+    const { conclusion } = await findSeed(lab, start, profile, signal);
     assert.equal(conclusion.verdict, verdict, `${name} ${edits}`);
     lab.dispose();
   }
@@ -168,37 +150,26 @@ test('a plug-in’s liveness counts only after the healing, which its minimal ru
   assert.ok(recovered.lab.marks(0).some(({ kind }) => kind === 'failure'));
   assert.equal(recovered.conclusion.verdict, 'held');
   const stuck = await inject(broken);
-  const few = await shrinkFaults(broken, extractFaults(stuck.lab, stuck), signal, nothing);
-  assert.equal(few.faults.length, 1);
-  assert.equal(await shrinkFaults(correct, few, signal, nothing), null);
+  const few = await minimiseFaults(stuck.lab, stuck.lab.status().branch, stuck.run, signal);
+  assert.equal(few.left, 1);
+  const statusWith = async (openOwn) => (await (await openOwn(few.script)).finish()).outcome.status;
+  assert.deepEqual([await statusWith(broken), await statusWith(correct)], ['broken', 'holds']);
 });
 
 test('a plug-in’s liveness is not judged while a fault of the script lasts', async () => {
   const js = await readFile(new URL('../../data/planted/progress/greatest.js', import.meta.url), 'utf8');
   for (const fault of ['at 0s partition a | b c', 'network loss=100%']) {
-    const lab = await opener({ js })(`protocol greatest\nnodes a b c\nspacing 0s\nseed 1\n${fault}`);
+    const lab = withJournal(await opener({ js })(`protocol greatest\nnodes a b c\nspacing 0s\nseed 1\n${fault}`));
     const { conclusion } = await runWithFaults(lab, { seed: 1, forMs: 5000 }, signal);
     assert.match(conclusion.summary, /End the remaining faults/, fault);
     lab.dispose();
   }
 });
 
-test('without the checker too, a plug-in is blamed only for what outlasts the healing', () => {
-  const verdictOf = (...moments) => {
-    const session = withoutChecker(true);
-    const observe = ([phase, status]) =>
-      session.observe({ phase, properties: [{ id: 'agree', title: 'Agree', status, violatedAt: 7 }] });
-    assert.equal(moments.findIndex(observe), moments.length - 1);
-    return session.conclusion().verdict;
-  };
-  assert.equal(verdictOf(['faults', 'broken'], ['healed', 'broken'], ['healed', 'holds']), 'undecided');
-  assert.equal(verdictOf(['faults', 'broken'], ['healed', 'broken'], ['ended', 'broken']), 'violated');
-});
-
 test('an election counts as one leader change, however many nodes learn of it', async () => {
   const script = 'protocol raft\nnodes a b c d e\nspacing 0ms\nat 1s force no_leader at a\nat 5s crash a\n';
-  const lab = await openLab(script, { engine: 'in-page', seed: '1' });
-  assert.equal((await runWithFaults(lab, { seed: 1, forMs: 30_000 }, signal)).elections, 2);
+  const lab = withJournal(await openLab(script, { engine: 'in-page', seed: '1' }));
+  assert.equal((await runWithFaults(lab, { seed: 1, forMs: 30_000 }, signal)).run.elections, 2);
   lab.dispose();
 });
 

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Agenda } from '../../../www/run/play/agenda.js';
-import { carryOut } from '../../../www/run/play/real-time-orders.js';
-import { Watch } from '../../../www/run/play/real-time.js';
+import { Agenda } from '../../../www/lab/run/play/agenda.js';
+import { carryOut } from '../../../www/lab/run/play/real-time-orders.js';
+import { Watch } from '../../../www/lab/run/play/real-time.js';
 
 test('the status stays at the shown frame while the core catches up', async () => {
   let frame = 2;

@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { crc32 } from '../../../www/engine/crc32.js';
-import { FRAMES_MAX, isLong } from '../../../www/run/saved/journal.js';
-import { CHARS_MAX, readRecord, writeRecord } from '../../../www/run/saved/record.js';
+import { crc32 } from '../../../www/runtime/crc32.js';
+import { FRAMES_MAX, isLong } from '../../../www/lab/run/saved/journal.js';
+import { CHARS_MAX, readRecord, writeRecord } from '../../../www/lab/run/saved/record.js';
 
-/** @type {import('../../../www/run/saved/record.js').Record} */
+/** @type {import('../../../www/lab/run/saved/record.js').Record} */
 const RECORD = {
   version: '0.1.0',
   title: 'A live cluster',
@@ -34,7 +34,7 @@ const RECORD = {
   unit: 'all',
 };
 
-/** @param {import('../../../www/run/saved/record.js').Record} record */
+/** @param {import('../../../www/lab/run/saved/record.js').Record} record */
 function textOf(record) {
   const written = writeRecord(record);
   assert.ok('text' in written);

@@ -7,15 +7,15 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { captureLink } from '../../../www/run/saved/capture-link.js';
-import { captureRun } from '../../../www/run/saved/capture.js';
-import { stepsOf } from '../../../www/run/failure/comparison.js';
-import { runTo, withJournal } from '../../../www/run/saved/journal.js';
-import { readLink, writeLink } from '../../../www/run/saved/link.js';
-import { isChanged } from '../../../www/run/time/marks.js';
-import { openWanted } from '../../../www/run/open.js';
-import { readRecord } from '../../../www/run/saved/record.js';
-import { rulesOff } from '../../../www/text/enabled-rules.js';
+import { captureLink } from '../../../www/lab/run/saved/capture-link.js';
+import { captureRun } from '../../../www/lab/run/saved/capture.js';
+import { stepsOf } from '../../../www/lab/run/failure/comparison.js';
+import { runTo, withJournal } from '../../../www/lab/run/saved/journal.js';
+import { readLink, writeLink } from '../../../www/lab/run/saved/link.js';
+import { isChanged } from '../../../www/lab/run/time/marks.js';
+import { openWanted } from '../../../www/lab/run/open.js';
+import { readRecord } from '../../../www/lab/run/saved/record.js';
+import { rulesOff } from '../../../www/lab/text/enabled-rules.js';
 import { openLab } from '../../support/core.mjs';
 import { assertShows, checkedBy, releases, shownBy } from '../../support/stored-runs.mjs';
 
@@ -85,7 +85,8 @@ test('columns added by the user or a later version do not count as differences',
   lab.compute(['term is 1']);
   assert.deepEqual((await reopened(lab, () => ({}))).notices, []);
   const columns = ['log', 'role'];
-  const fingerprint = lab.viewFingerprints(0, columns, [80])[0].toString(16).padStart(8, '0');
+  // Version 0.2.4 gives this for those two columns.
+  const fingerprint = 'e90e1141';
   assert.deepEqual((await reopened(lab, () => ({ columns, fingerprint, trail: null }))).notices, []);
   assert.deepEqual((await reopened(lab, () => ({ columns: ['mood'] }))).notices, [
     'This run cannot be compared with the linked one. This version has no column “mood”.',

@@ -8,17 +8,17 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { runTo, withJournal } from '../../../www/run/saved/journal.js';
-import { captureLink } from '../../../www/run/saved/capture-link.js';
-import { captureRun } from '../../../www/run/saved/capture.js';
-import { readLink } from '../../../www/run/saved/link.js';
-import { readRecord } from '../../../www/run/saved/record.js';
-import { reopenLink, reopenRecord } from '../../../www/run/reopen.js';
+import { runTo, withJournal } from '../../../www/lab/run/saved/journal.js';
+import { captureLink } from '../../../www/lab/run/saved/capture-link.js';
+import { captureRun } from '../../../www/lab/run/saved/capture.js';
+import { readLink } from '../../../www/lab/run/saved/link.js';
+import { readRecord } from '../../../www/lab/run/saved/record.js';
+import { reopenLink, reopenRecord } from '../../../www/lab/run/reopen.js';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { plugins, protocols } from '../../../pkg/wasm/protocols.js';
 import { openLab } from '../../support/core.mjs';
 
-/** @typedef {import('../../../www/run/saved/journal.js').JournalledLab} JournalledLab */
+/** @typedef {import('../../../www/lab/run/saved/journal.js').JournalledLab} JournalledLab */
 
 const ALIVE = new AbortController().signal;
 const FOLDER = fileURLToPath(new URL('../../scenarios/', import.meta.url));
@@ -72,7 +72,7 @@ async function assertPlayedAgain(lab) {
   assert.deepEqual((await reopenLink(linked, link.kept, ALIVE)).notices, []);
   assert.equal(linked.frame().fingerprint, fingerprint, `the frame of the link:\n${script}`);
   // Lines due at the same time run together, so either run may overshoot by a few frames.
-  for (let most = 0; most !== lab.status().frames || most !== linked.status().frames; ) {
+  for (let most = 0; most !== lab.status().frames || most !== linked.status().frames;) {
     most = Math.max(lab.status().frames, linked.status().frames);
     for (const run of [lab, linked]) await runTo(run, most, ALIVE);
     assert.ok(most < frames + 100, 'both runs end at one frame');

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BrokenCoreError } from '../../../www/engine/engine-error.js';
+import { BrokenCoreError } from '../../../www/lab/engine/engine-error.js';
 import { createRunWriter } from '../../../www/page/storage/run-writer.js';
 
 /** Saves a run whose lab throws at every use, and returns what was written. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isOffered } from '../../../www/element/scene.js';
-import { linesOf } from '../../../www/view/sheets.js';
+import { isOffered } from '../../../www/lab/element/scene.js';
+import { linesOf } from '../../../www/lab/view/sheets.js';
 
 /** @param {string} key @param {'' | 'new' | 'gone'} turn */
 const row = (key, turn = '') => ({ key, turn, cells: [] });

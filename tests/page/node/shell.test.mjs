@@ -8,7 +8,7 @@ import { build } from 'esbuild';
 
 test('the shell of the element is under 5 kB gzip', async () => {
   const { outputFiles } = await build({
-    entryPoints: [fileURLToPath(new URL('../../../www/element.js', import.meta.url))],
+    entryPoints: [fileURLToPath(new URL('../../../www/lab/element.js', import.meta.url))],
     bundle: true,
     splitting: true,
     format: 'esm',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { wantedScript } from '../../../www/run/open.js';
+import { wantedScript } from '../../../www/lab/run/open.js';
 
 const IDS = ['w/w-08-first-implementation', 'w/w-08-take-over', 'w/w-08b-other', 'raft/fig-8', 'raft/fig-8-e'];
 const opener = { listScenarios: async () => IDS.map((id) => ({ id, text: id })) };

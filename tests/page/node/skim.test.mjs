@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createSkim } from '../../../www/run/time/skim.js';
+import { createSkim } from '../../../www/lab/run/time/skim.js';
 
 test('a fast drag skims until it stops or ends; a slow drag and a jump never do', ({ mock }) => {
   mock.timers.enable({ apis: ['setTimeout'] });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toSlides, mostImportant } from '../../../www/text/slides.js';
+import { toSlides, mostImportant } from '../../../www/lab/text/slides.js';
 
-/** @typedef {import('../../../www/engine/messages.js').Mark} Mark */
+/** @typedef {import('../../../www/lab/engine/messages.js').Mark} Mark */
 
 test('failures and elections outrank other events, and order is preserved', () => {
   const kinds = /** @type {const} */ (['news', 'leader', 'action', 'failure', 'news', 'leader']);

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { placeArrows, placeLines } from '../../../www/view/events/space-time.js';
+import { placeArrows, placeLines } from '../../../www/lab/view/events/space-time.js';
 
 const NODES = [
   { node: 0, name: 'a', status: /** @type {const} */ ('running') },
   { node: 1, name: 'b', status: /** @type {const} */ ('crashed') },
 ];
 /**
- * @param {Partial<import('../../../www/engine/messages.js').Message>} message
- * @returns {import('../../../www/engine/messages.js').Message}
+ * @param {Partial<import('../../../www/lab/engine/messages.js').Message>} message
+ * @returns {import('../../../www/lab/engine/messages.js').Message}
  */
 const message = (message) => ({
   id: 1,

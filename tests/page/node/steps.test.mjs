@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { restOf, stateColumns } from '../../../www/element/failure/steps-state.js';
-import { explainOnce } from '../../../www/run/failure/explain-once.js';
-import { toSlides } from '../../../www/text/slides.js';
-import { lineWords, stepRows, withFailure } from '../../../www/text/step-text.js';
-import { changesShown } from '../../../www/view/parts/step-row.js';
-import { pageOf } from '../../../www/view/failure/step-list.js';
+import { explainOnce } from '../../../www/lab/run/failure/explain-once.js';
+import { toSlides } from '../../../www/lab/text/slides.js';
+import { lineWords, stepRows, withFailure } from '../../../www/lab/text/step-text.js';
+import { changesShown } from '../../../www/lab/view/parts/step-row.js';
+import { pageOf } from '../../../www/lab/view/failure/step-list.js';
 
 const change = (column, before, after) => ({ column, title: column, before, after, isViolating: false });
 
@@ -53,16 +52,6 @@ test('a brief change keeps a tuple whole, and finds the field that differs withi
     changes.map(({ brief }) => `${brief.before} → ${brief.after}`),
     ['… (send 2,1,0) → … (send 2,1,1)', '… open:[a,c] … → … open:[a] …'],
   );
-});
-
-test('the state always has the columns that are read, and lists the cells that find no room', () => {
-  const columns = ['term', 'vote', 'lease'].map((id, place) => ({ id, title: id, place, isDetail: id === 'lease' }));
-  const explanation = { steps: [step(1, [change('vote', '', 'b')])], reads: [{ column: 'lease' }], columns: [] };
-  const shown = { named: [], columnChoice: new Map(), usedColumns: new Set([0, 1]) };
-  const ranks = stateColumns(columns, explanation, shown);
-  assert.ok(ranks.get(2) === 0 && ranks.get(1) < ranks.get(0));
-  const frame = { rows: [{ name: 'a', cells: ['7', 'b', '1'].map((text) => ({ text, values: [text] })) }] };
-  assert.equal(restOf({ lab: { setup: { columns } }, shown }, frame, 'a', [1, 2]), 'Also at a: term 7');
 });
 
 test('each of a thousand rows is on its page, and on a slide as text', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readStops, stopsOf, withinStops } from '../../../www/run/play/stops.js';
+import { readStops, stopsOf, withinStops } from '../../../www/lab/run/play/stops.js';
 
 const stops = [3, 7, 9].map((frame) => ({ frame, timeMs: frame * 100 }));
 

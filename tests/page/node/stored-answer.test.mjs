@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { labelledAnswer } from '../../../www/run/failure/stored-answer.js';
+import { labelledAnswer } from '../../../www/lab/run/failure/stored-answer.js';
 import { readTour } from '../../../xtask/build/tours.mjs';
 
 test('a stored position names the choice that the reader saw there', () => {

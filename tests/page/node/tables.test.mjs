@@ -4,9 +4,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { render } from '../../../www/engine/editor.js';
-import { cellsOf, toCsv, toEmbed } from '../../../www/text/tables.js';
-import { rowsOf } from '../../../www/view/events/clients.js';
+import { render } from '../../../www/lab/engine/editor.js';
+import { cellsOf, toCsv, toEmbed } from '../../../www/lab/text/tables.js';
+import { rowsOf } from '../../../www/lab/view/events/clients.js';
 import { readCsv } from '../../support/csv.mjs';
 import { openRaft } from '../../support/core.mjs';
 

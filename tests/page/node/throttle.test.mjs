@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createThrottle } from '../../../www/run/play/throttle.js';
+import { createThrottle } from '../../../www/lab/run/play/throttle.js';
 
 /**
  * How many of a second's sixty ticks are drawn.
- * @param {(tick: number) => import('../../../www/run/play/throttle.js').Tick} tickAt
+ * @param {(tick: number) => import('../../../www/lab/run/play/throttle.js').Tick} tickAt
  */
 function drawnInASecond(tickAt) {
   let nowMs = 0;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pinsOf } from '../../../www/element/playback/timeline.js';
-import { axisOf, momentAt, positionOf } from '../../../www/run/time/axis.js';
-import { createOutages } from '../../../www/run/time/outages.js';
+import { pinsOf } from '../../../www/lab/element/playback/timeline.js';
+import { axisOf, momentAt, positionOf } from '../../../www/lab/run/time/axis.js';
+import { createOutages } from '../../../www/lab/run/time/outages.js';
 import { placePins } from '../../../www/viewer/parts/pins.js';
 import { markAt } from '../../../www/viewer/bar/timeline.js';
 
@@ -75,7 +75,7 @@ test('a label is repeated only among a few marks', () => {
   assert.deepEqual([labelled(4), labelled(15)], [4, 1]);
 });
 
-test('outages are found with one look for each change, a few at a time', () => {
+test('outages are found with one look for each change', () => {
   // The status changes every ten frames. Two of three periods do not work, and the first is the start.
   const statuses = ['recovering', 'working', 'unavailable'];
   let looks = 0;
@@ -85,13 +85,11 @@ test('outages are found with one look for each change, a few at a time', () => {
     return { status: statuses[period % 3], sinceFrame: period * 10, isStarting: period === 0 };
   };
   const find = createOutages({ health });
-  assert.deepEqual(find(0, 25), { outages: [{ from: 20, to: Infinity }], isComplete: true });
-  assert.deepEqual(find(0, 45).outages, [{ from: 20, to: 40 }]);
-  assert.equal(find(0, 615).isComplete, false);
-  while (!find(0, 615).isComplete);
+  assert.deepEqual(find(0, 25), [{ from: 20, to: Infinity }]);
+  assert.deepEqual(find(0, 45), [{ from: 20, to: 40 }]);
   const expected = Array.from({ length: 20 }, (_, index) => ({ from: 20 + 30 * index, to: 40 + 30 * index }));
-  assert.deepEqual(find(0, 615).outages, expected);
-  assert.ok(looks < 70, `${looks} frames were replayed`);
+  assert.deepEqual(find(0, 615), expected);
+  assert.ok(looks < 70, `${looks} frames were looked at`);
 });
 
 test('a table’s pin shows the gravest mark since the table before it', () => {

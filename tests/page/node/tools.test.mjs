@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { actionsIn } from '../../../www/engine/script.js';
+import { actionsIn } from '../../../www/lab/engine/script.js';
 import { suspectedRules } from '../../../www/page/checker/checker-form.js';
-import { usualRequest } from '../../../www/element/actions/usual-offers.js';
-import { rulesOff } from '../../../www/text/enabled-rules.js';
-import { secondSideOf } from '../../../www/view/tools/partition.js';
+import { usualRequest } from '../../../www/lab/element/actions/usual-offers.js';
+import { rulesOff } from '../../../www/lab/text/enabled-rules.js';
+import { secondSideOf } from '../../../www/lab/view/tools/partition.js';
 import { loadParser } from '../../support/core.mjs';
 
 const { parseScript } = await loadParser();

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { verdictOf } from '../../../www/run/failure/verdict.js';
+import { verdictOf } from '../../../www/lab/run/failure/verdict.js';
 
-/** @typedef {import('../../../www/engine/messages.js').PropertyResult} PropertyResult */
-/** @typedef {import('../../../www/engine/messages.js').Outcome} Outcome */
+/** @typedef {import('../../../www/lab/engine/messages.js').PropertyResult} PropertyResult */
+/** @typedef {import('../../../www/lab/engine/messages.js').Outcome} Outcome */
 
 const expectations = [
   { line: 3, text: 'at 1s property complete', status: /** @type {const} */ ('holds'), words: '', frame: 9 },

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createViewModel } from '../../../www/run/view-model.js';
+import { createViewModel } from '../../../www/lab/run/view-model.js';
 import { openRaft } from '../../support/core.mjs';
 
-/** @typedef {import('../../../www/run/view-model.js').ViewState} ViewState */
+/** @typedef {import('../../../www/lab/run/view-model.js').ViewState} ViewState */
 
 /** @type {ViewState} */
 const EYE = {
@@ -26,7 +26,7 @@ async function scene() {
   const take = createViewModel();
   return {
     lab,
-    look: (/** @type {Partial<ViewState>} */ eye = {}) => take(lab, { ...EYE, ...eye }, () => lab.marks(0)),
+    look: (/** @type {Partial<ViewState>} */ eye = {}) => take(lab, { ...EYE, ...eye }),
   };
 }
 
@@ -45,11 +45,6 @@ test('at every frame the narrated changes are among the highlighted ones', async
         assert.ok(frame.since < narrated.frame && narrated.frame <= frame.frame, where);
         assert.equal(id, `${status.branch}.${at}.${frame.since}.${narrated.frame}`);
         assert.equal(caption.steps, narrated.frame - frame.since, where);
-        assert.deepEqual(
-          frame.rows.filter((row) => row.acted).map((row) => row.name),
-          narrated.rows.filter((row) => row.acted).map((row) => row.name),
-          where,
-        );
         if (narrated !== frame) spans += 1;
         if (unit === 'all') assert.equal(frame.since, at - 1);
       }

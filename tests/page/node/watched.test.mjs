@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withCrashGuard } from '../../../www/engine/crash-guard.js';
+import { withCrashGuard } from '../../../www/lab/engine/crash-guard.js';
 
 test('calling a freed core does not count as a crash, which would end all other runs in the page', () => {
   const status = () => {

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { offersOf } from '../../../www/element/actions/declared-offers.js';
-import { proposedSide, usualFaults, usualRequest } from '../../../www/element/actions/usual-offers.js';
-import { clock, count, left, nextSpeed, speedWords } from '../../../www/text/format.js';
+import { offersOf } from '../../../www/lab/element/actions/declared-offers.js';
+import { proposedSide, usualFaults, usualRequest } from '../../../www/lab/element/actions/usual-offers.js';
+import { clock, count, left, nextSpeed, speedWords } from '../../../www/lab/text/format.js';
 import { openRaft } from '../../support/core.mjs';
 
 test('times are formatted as on a clock', () => {

@@ -85,7 +85,7 @@ function extendDeadlines() {
   window.setTimeout = (callback, ms, ...args) => later(callback, ms >= DEADLINE_MS_MIN ? FACTOR * ms : ms, ...args);
   const { timeout } = AbortSignal;
   AbortSignal.timeout = (ms) => timeout.call(AbortSignal, FACTOR * ms);
-  // The workers' watchdog (www/engine/bus.js) reads the clock, so it cannot be postponed. The hang limit replaces it.
+  // The workers' watchdog (www/lab/engine/bus.js) reads the clock, so it cannot be postponed. The hang limit replaces it.
   const WATCHDOG_MS = 1000;
   const repeat = window.setInterval;
   window.setInterval = (callback, ms, ...args) => repeat(ms === WATCHDOG_MS ? () => {} : callback, ms, ...args);

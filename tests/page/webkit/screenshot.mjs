@@ -1,7 +1,7 @@
 // Converts Xvfb's frame buffer to PNG. WebDriver's own screenshot command hangs on this display.
 
 import { deflateSync } from 'node:zlib';
-import { crc32 } from '../../../www/engine/crc32.js';
+import { crc32 } from '../../../www/runtime/crc32.js';
 
 /** The offsets of fields in an XWD header. A colour map follows it, and then rows of BGRX pixels. */
 const XWD = { headerBytes: 0, width: 16, height: 20, rowBytes: 48, colours: 76 };

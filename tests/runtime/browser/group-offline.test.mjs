@@ -109,7 +109,7 @@ const CASES = {
     const [a, b] = await joinAll('slow', 2);
     const count = await a.run(() =>
       window.group.update('count', (old = 0) => {
-        for (const endMs = Date.now() + 3000; Date.now() < endMs; );
+        for (const endMs = Date.now() + 3000; Date.now() < endMs;);
         return old + 1;
       }),
     );

@@ -238,7 +238,7 @@ eachBrowser(
     }
 
     const away = [];
-    for (const endMs = Date.now() + SECONDS * 1000; counts.faults < faults.length || Date.now() < endMs; ) {
+    for (const endMs = Date.now() + SECONDS * 1000; counts.faults < faults.length || Date.now() < endMs;) {
       for (let made = 0; made < 3; made += 1) await change();
       // Each kind of fault hits the host first.
       const planned = faults[counts.faults];

@@ -52,7 +52,7 @@ eachBrowser('packets and the built-in stores do not wait for a blocked page', as
     const { indexedDbStore, memoryStore } = await import('/pkg/runtime/index.js');
     const { rallyWhileBlocked } = await import('/tests/support/rally.mjs');
     const block = (ms) => {
-      for (const endMs = Date.now() + ms; Date.now() < endMs; );
+      for (const endMs = Date.now() + ms; Date.now() < endMs;);
     };
     return [await rallyWhileBlocked(memoryStore, block), await rallyWhileBlocked(indexedDbStore, block)];
   });

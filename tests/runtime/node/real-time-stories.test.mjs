@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { openRealTime } from '../../../www/run/play/real-time.js';
+import { openRealTime } from '../../../www/lab/run/play/real-time.js';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { openLab } from '../../support/core.mjs';
 import { eventually } from '../../support/real-time.mjs';

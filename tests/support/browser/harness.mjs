@@ -207,7 +207,7 @@ async function play(program, body, allowed, signal) {
     await testSignal.run(signal, () => body({ browserName, browser, open, ...site }));
   } catch (error) {
     // The page's errors usually explain the failed assertion.
-    if (errors.length > 0 && error instanceof Error) error.message += `\nThe page said:\n  ${errors.join('\n  ')}`;
+    if (errors.length > 0 && error instanceof Error) Object.assign(error, { pageErrors: errors });
     throw error;
   } finally {
     signal.removeEventListener('abort', leave);

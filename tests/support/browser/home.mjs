@@ -1,7 +1,7 @@
 // Drives the home screen, for its tests and its benchmarks.
 
 /** @typedef {import('puppeteer-core').Page} Page */
-/** @typedef {import('../../../www/element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../../../www/lab/element.js').ConsensusLab} ConsensusLab */
 
 /** The most controls that the home screen may have around its cards: header 11, actions 6, bar 6 and stories 4. */
 export const TARGETS_MAX = 27;

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { poll } from '../poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
-/** @typedef {import('../../../www/element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../../../www/lab/element.js').ConsensusLab} ConsensusLab */
 
 /** How often a click may miss a part that moves. */
 const PRESSES_MAX = 20;
@@ -89,6 +89,8 @@ export async function untilHead(page) {
 /** Opens the stored run that the home screen offers. @param {Page} page */
 export async function continueStored(page) {
   await page.locator('#home-continue').click();
+  // In two steps, so that a timeout tells a click without effect from a run that does not open.
+  await page.waitForSelector('#lab:not([data-home])');
   await page.waitForSelector('#lab[ready]:not([data-home])');
 }
 
@@ -154,7 +156,7 @@ export async function runOn(page, byMs) {
     page,
     async (element, ms) => {
       await element.pause();
-      const lab = /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab);
+      const lab = /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab);
       await lab.advance({ untilMs: lab.status().endMs + ms, eventsMax: 100_000 });
       await element.seek(Number.MAX_SAFE_INTEGER);
     },

@@ -2,15 +2,15 @@
  * How the failure of a checker's result happened. The result is played in the page, apart from the shown run.
  */
 
-import { openLab } from '../../engine/lab.js';
-import { hasSteps, placeOf } from '../../text/chain.js';
+import { openLab } from '../../lab/engine/lab.js';
+import { hasSteps, placeOf } from '../../lab/text/chain.js';
 import { h } from '../../viewer/dom.js';
 
 /**
  * A section that fills itself once the chain is known. It stays empty for a result that violates nothing. Where no rule
  * prevents the failure it has only the headline, since Over time shows the steps.
  * @param {string} script
- * @param {import('../../engine/messages.js').Setup['core']} core
+ * @param {import('../../lab/engine/messages.js').Setup['core']} core
  * @param {(frame: number) => void} show
  */
 export function renderChainOf(script, core, show) {

@@ -1,12 +1,12 @@
 /** The checker panel's form, which builds a search config for the current run. */
 
-import { describeSwitches } from '../../text/counterexample.js';
-import { rulesOff } from '../../text/enabled-rules.js';
-import { list } from '../../text/format.js';
+import { describeSwitches } from '../../lab/text/counterexample.js';
+import { rulesOff } from '../../lab/text/enabled-rules.js';
+import { list } from '../../lab/text/format.js';
 import { h, setText, show } from '../../viewer/dom.js';
 
-/** @typedef {import('../../engine/messages.js').Setup} Setup */
-/** @typedef {import('../../engine/messages.js').SearchQuery} SearchQuery */
+/** @typedef {import('../../lab/engine/messages.js').Setup} Setup */
+/** @typedef {import('../../lab/engine/messages.js').SearchQuery} SearchQuery */
 
 /** The kinds of steps that a scope bounds, as [id, label]. Deliveries are unbounded. */
 const STEPS = /** @type {const} */ ([
@@ -36,10 +36,10 @@ const NAMED_MAX = 3;
  * The data about the current run that the panel needs.
  * @typedef {object} Shown
  * @property {Setup} setup
- * @property {import('../../engine/messages.js').Parser} parser
+ * @property {import('../../lab/engine/messages.js').Parser} parser
  * @property {boolean[]} enabled - whether each rule is enabled
  * @property {boolean[]} atStart - the same before the first step
- * @property {Awaited<ReturnType<typeof import('../../run/homes.js').homeOf>>} own - what the protocol declares for the page
+ * @property {Awaited<ReturnType<typeof import('../../lab/run/homes.js').homeOf>>} own - what the protocol declares for the page
  * @property {() => Pick<SearchQuery, 'script' | 'moment'>} moment - returns the run's current position
  */
 

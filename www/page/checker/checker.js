@@ -3,8 +3,8 @@
  * shortest result as a playable run.
  */
 
-import { startSearch } from '../../engine/checker.js';
-import { ownPlugin } from '../../run/plugin-code.js';
+import { startSearch } from '../../lab/engine/checker.js';
+import { ownPlugin } from '../../lab/run/plugin-code.js';
 import {
   effortWords,
   endingWords,
@@ -13,18 +13,18 @@ import {
   searchFacts,
   describeAlternative,
   describeAlternatives,
-} from '../../text/checker.js';
-import { describeSwitches } from '../../text/counterexample.js';
+} from '../../lab/text/checker.js';
+import { describeSwitches } from '../../lab/text/counterexample.js';
 import { h, setText, show } from '../../viewer/dom.js';
-import { createSearchResult } from '../../view/failure/search-result.js';
+import { createSearchResult } from '../../lab/view/failure/search-result.js';
 import { renderChainOf } from './checker-chain.js';
 import { createForm } from './checker-form.js';
 import { download } from '../share/download.js';
 
-/** @typedef {import('../../engine/messages.js').Setup} Setup */
-/** @typedef {import('../../engine/messages.js').SearchQuery} SearchQuery */
-/** @typedef {import('../../engine/messages.js').SearchStatus} SearchStatus */
-/** @typedef {import('../../engine/messages.js').Counterexample} Counterexample */
+/** @typedef {import('../../lab/engine/messages.js').Setup} Setup */
+/** @typedef {import('../../lab/engine/messages.js').SearchQuery} SearchQuery */
+/** @typedef {import('../../lab/engine/messages.js').SearchStatus} SearchStatus */
+/** @typedef {import('../../lab/engine/messages.js').Counterexample} Counterexample */
 /** @typedef {import('./checker-form.js').Shown} Shown */
 
 /** After this long, partial results are shown while the search continues. */
@@ -37,7 +37,7 @@ const OLDER = 'This result is for older code. Search again to check the current 
  * @property {HTMLElement} container - an empty section
  * @property {(script: string) => void} play - opens a result
  * @property {(script: string, frame: number) => void} show - opens a result at a frame
- * @property {(script: string, rules: string[], search: import('../../view/failure/compare.js').Search) => void} compare - compares
+ * @property {(script: string, rules: string[], search: import('../../lab/view/failure/compare.js').Search) => void} compare - compares
  *   a result with the rules off and on
  * @property {(script: string) => void} share - opens a result and copies its link
  * @property {(find: import('../guides/missions.js').Find) => void} challenge - turns a result into a mission
@@ -237,7 +237,7 @@ function createAlternatives(play) {
     if (!halt.hidden && list.children.length === 0) setText(summary, 'Stopped.');
     show(halt, false);
   };
-  /** @param {import('../../engine/messages.js').Alternative} alternative */
+  /** @param {import('../../lab/engine/messages.js').Alternative} alternative */
   const item = (alternative) => {
     const [{ sign, words }, { found }] = [describeAlternative(alternative), alternative];
     const more = h('small', {}, `${words} `, found && press('Play that run', () => play(found.script), 'checker-link'));

@@ -3,10 +3,10 @@
  * loaded on first use.
  */
 
-import { homeOf } from '../../run/homes.js';
-import { sendCommand } from '../../view/guide.js';
+import { homeOf } from '../../lab/run/homes.js';
+import { sendCommand } from '../../lab/view/guide.js';
 
-/** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../../lab/element.js').ConsensusLab} ConsensusLab */
 
 /**
  * @typedef {object} Page
@@ -49,7 +49,7 @@ export function createChecking({ container, shown, run, runToFailure, takeMissio
       }),
     );
     const moment = () => momentOf(shown());
-    const rulesAt = (/** @type {number} */ frame) => lab.frame({ frame, isTextOnly: true }).rules;
+    const rulesAt = (/** @type {number} */ frame) => lab.frame({ frame }).rules;
     const rules = { enabled: rulesAt(lab.status().frame), atStart: rulesAt(0) };
     Promise.all([checker, homeOf({ lab, isFree: shown().isFree })])
       .then(([panel, own]) => panel.show({ setup: lab.setup, parser: lab, ...rules, own, moment }))
@@ -116,7 +116,7 @@ async function showOutcome(element, frame) {
  * Plays a counterexample with the rules off and on, and opens a comparison at the first difference.
  * @param {ConsensusLab} element
  * @param {string[]} rules - the ids of the disabled rules
- * @param {import('../../view/failure/compare.js').Search} search
+ * @param {import('../../lab/view/failure/compare.js').Search} search
  */
 async function compareWith(element, rules, search) {
   element.removeAttribute('autoplay');

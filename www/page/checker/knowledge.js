@@ -3,8 +3,8 @@
  * is loaded with the checker when first expanded.
  */
 
-import { startSearch } from '../../engine/checker.js';
-import { doubtWords, factWords, knowledgeWords } from '../../text/checker.js';
+import { startSearch } from '../../lab/engine/checker.js';
+import { doubtWords, factWords, knowledgeWords } from '../../lab/text/checker.js';
 import { h, setText } from '../../viewer/dom.js';
 
 /** Debounce delay before a frame is searched. */
@@ -19,7 +19,7 @@ const STEPS = [
 /**
  * Builds the table, and keeps it in sync with the run while it is visible.
  * @param {HTMLDetailsElement} container
- * @param {import('../../element.js').ConsensusLab} element
+ * @param {import('../../lab/element.js').ConsensusLab} element
  * @param {import('./checker-form.js').Shown['moment']} moment
  */
 export function followKnowledge(container, element, moment) {
@@ -77,9 +77,9 @@ export function followKnowledge(container, element, moment) {
   }).observe(container);
 }
 
-/** @param {import('../../engine/messages.js').KnowledgeTable} known */
+/** @param {import('../../lab/engine/messages.js').KnowledgeTable} known */
 function tableOf({ nodes, facts }) {
-  const row = (/** @type {import('../../engine/messages.js').FactRow} */ fact) => {
+  const row = (/** @type {import('../../lab/engine/messages.js').FactRow} */ fact) => {
     const first = fact.doubts.findIndex(Boolean);
     const why = fact.doubts.map((doubt, at) => (doubt && fact.isTrue ? doubtWords(nodes[at] ?? '', doubt) : ''));
     const cells = fact.doubts.map((doubt, at) => h('td', { title: why[at], text: doubt ? '–' : '✓ knows' }));

@@ -1,8 +1,8 @@
 /** Tries a script in a temporary lab, so that an invalid one does not replace the shown run. */
 
 import { pageCore } from '../runs/core-query.js';
-import { asBrokenStory, brokenStoriesOf } from '../../engine/script-text.js';
-import { diagnosticOf, loadEngine, messageOf } from '../../run/open.js';
+import { brokenStoriesOf } from '../../lab/engine/script-text.js';
+import { diagnosticOf, loadEngine, messageOf } from '../../lab/run/open.js';
 
 /**
  * @param {string} text
@@ -11,8 +11,9 @@ import { diagnosticOf, loadEngine, messageOf } from '../../run/open.js';
  */
 export async function errorIn(text) {
   try {
-    const { openLab } = await loadEngine();
-    for (const script of [text, ...brokenStoriesOf(text).map((ids) => asBrokenStory(text, ids))]) {
+    const { editScript, openLab } = await loadEngine();
+    const broken = brokenStoriesOf(text).map((ids) => editScript(text, [{ do: 'broken-story', ids }], pageCore()));
+    for (const script of [text, ...(await Promise.all(broken))]) {
       const lab = await openLab(script, { engine: 'in-page', core: pageCore(), isChecked: true });
       try {
         lab.writtenTables();

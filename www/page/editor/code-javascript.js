@@ -6,7 +6,7 @@ import { Decoration, EditorView, WidgetType } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { parser } from '@lezer/javascript';
 
-/** @typedef {import('../../engine/shapes.js').SourceLine} SourceLine */
+/** @typedef {import('../../lab/engine/shapes.js').SourceLine} SourceLine */
 
 /** The kinds of lines that only show the path that a step took. */
 const PATH_KINDS = ['call', 'return'];

@@ -8,8 +8,8 @@ import { defaultKeymap, history, historyKeymap, isolateHistory } from '@codemirr
 import { EditorState, StateEffect, StateField } from '@codemirror/state';
 import { Decoration, EditorView, GutterMarker, gutter, keymap, lineNumbers } from '@codemirror/view';
 
-/** @typedef {import('../../engine/messages.js').Completion} Completion */
-/** @typedef {import('../../engine/shapes.js').SourceLine} SourceLine */
+/** @typedef {import('../../lab/engine/messages.js').Completion} Completion */
+/** @typedef {import('../../lab/engine/shapes.js').SourceLine} SourceLine */
 /** @typedef {{from: number, to: number, message: string, isWarning: boolean}} Mark */
 /** @typedef {ReturnType<typeof createCode>} Code */
 

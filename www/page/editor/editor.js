@@ -7,7 +7,7 @@ import { createDraftSaver } from './draft.js';
 import { createProblems } from './problems.js';
 import { createScriptField } from './script-field.js';
 
-/** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** @typedef {import('../../lab/engine/messages.js').Lab} Lab */
 
 /**
  * @param {object} options
@@ -85,7 +85,7 @@ export function createEditor({ container, field, host, list, undo, diagnostic, l
     progress?.follow();
   }
 
-  /** @param {{message: string, detail: import('../../engine/messages.js').Diagnostic | null}} error */
+  /** @param {{message: string, detail: import('../../lab/engine/messages.js').Diagnostic | null}} error */
   function showError({ message, detail }) {
     diagnostic.textContent = message;
     diagnostic.hidden = false;

@@ -1,6 +1,6 @@
 /** Keeps an author at the same table of a story while its script changes. */
 
-/** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../../lab/element.js').ConsensusLab} ConsensusLab */
 
 /** The index of the written table that an element shows, or -1. @param {ConsensusLab} element */
 export function placeOf({ lab }) {

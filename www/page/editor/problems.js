@@ -3,10 +3,10 @@
  */
 
 import { pageCore } from '../runs/core-query.js';
-import { count } from '../../text/format.js';
+import { count } from '../../lab/text/format.js';
 import { h, setText } from '../../viewer/dom.js';
 
-/** @typedef {import('../../engine/messages.js').Diagnostic} Diagnostic */
+/** @typedef {import('../../lab/engine/messages.js').Diagnostic} Diagnostic */
 
 /** Debounce delay for checking the script. */
 const PAUSE_MS = 300;
@@ -61,7 +61,7 @@ export function createProblems(container, field) {
   async function check() {
     const text = field.text();
     // If the editor module fails to load, running the script still reports errors.
-    const found = await import('../../engine/editor.js')
+    const found = await import('../../lab/engine/editor.js')
       .then(({ diagnose }) => diagnose(text, pageCore()))
       .catch(() => []);
     if (text !== field.text()) return;

@@ -3,11 +3,11 @@
  */
 
 import { pageCore } from '../runs/core-query.js';
-import { createMarks, eachAction } from '../../run/time/marks.js';
-import { toLine } from '../../run/time/moment.js';
-import { loadEngine } from '../../run/open.js';
+import { eachAction, marksOf } from '../../lab/run/time/marks.js';
+import { toLine } from '../../lab/run/time/moment.js';
+import { loadEngine } from '../../lab/run/open.js';
 
-/** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** @typedef {import('../../lab/engine/messages.js').Lab} Lab */
 
 /**
  * @param {object} options
@@ -17,16 +17,12 @@ import { loadEngine } from '../../run/open.js';
  * @param {(error: {message: string, detail: null}) => void} options.showError
  */
 export function createProgress({ script, lab, isShown, showError }) {
-  /** @type {{lab: Lab, marksAt: ReturnType<typeof createMarks>} | null} */
-  let followed = null;
-
   /** Updates the gutter, if the editor holds the running script. */
   function follow() {
     const shown = lab();
     if (shown === null || !isShown()) return;
-    if (followed?.lab !== shown) followed = { lab: shown, marksAt: createMarks(shown) };
     const status = shown.status();
-    const done = eachAction(followed.marksAt(status)).filter(({ scriptLine }) => scriptLine !== null);
+    const done = eachAction(marksOf(shown, status)).filter(({ scriptLine }) => scriptLine !== null);
     const frames = new Map(done.toReversed().map(({ scriptLine, frame }) => [Number(scriptLine), frame]));
     script.follow({ frames, line: done.findLast(({ frame }) => frame <= status.frame)?.scriptLine ?? null });
   }

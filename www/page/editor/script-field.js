@@ -117,7 +117,7 @@ async function openCode(field, host, onInput, onFrame, look) {
       onInput();
     },
     onFrame,
-    complete: async (...place) => (await import('../../engine/editor.js')).complete(...place, pageCore()),
+    complete: async (...place) => (await import('../../lab/engine/editor.js')).complete(...place, pageCore()),
     ...look,
   });
   host.hidden = false;

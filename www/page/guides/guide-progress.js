@@ -2,7 +2,7 @@
  * Stores the user's completed tour chapters and mission stars in localStorage.
  */
 
-/** @typedef {Pick<import('../../engine/messages.js').Tour, 'id' | 'edition'>} Edition */
+/** @typedef {Pick<import('../../lab/engine/messages.js').Tour, 'id' | 'edition'>} Edition */
 
 const KEY = 'consensus-lab.tours';
 

@@ -8,18 +8,18 @@ import { noteChapter, noteStars } from './guide-progress.js';
 import { FIRST_LESSON } from '../runs/routes.js';
 import { OWN, hasWork } from '../runs/runs.js';
 import { entryOf } from '../runs/screens.js';
-import { STAGING } from '../../element/tour/question.js';
-import { isStill } from '../../element/scene.js';
-import { chapterIndex, findTour, guideAddress, splitAddress } from '../../run/address.js';
-import { freePlayFrom } from '../../run/guides/free-play.js';
-import { messageOf, notFound } from '../../run/open.js';
-import { awaitedRole } from '../../run/request-defaults.js';
-import { placeInTour } from '../../run/guides/tour-progress.js';
+import { STAGING } from '../../lab/element/tour/question.js';
+import { isStill } from '../../lab/element/scene.js';
+import { chapterIndex, findTour, guideAddress, splitAddress } from '../../lab/run/address.js';
+import { freePlayFrom } from '../../lab/run/guides/free-play.js';
+import { messageOf, notFound } from '../../lab/run/open.js';
+import { awaitedRole } from '../../lab/run/request-defaults.js';
+import { placeInTour } from '../../lab/run/guides/tour-progress.js';
 
 /** @typedef {import('../runs/runs.js').Run} Run */
-/** @typedef {import('../../engine/messages.js').Tour} Tour */
-/** @typedef {import('../../engine/messages.js').Mission} Mission */
-/** @typedef {import('../../element/tour/tour-card.js').Bookmark} Bookmark */
+/** @typedef {import('../../lab/engine/messages.js').Tour} Tour */
+/** @typedef {import('../../lab/engine/messages.js').Mission} Mission */
+/** @typedef {import('../../lab/element/tour/tour-card.js').Bookmark} Bookmark */
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'warn'> & Callbacks} Page */
 /**
  * @typedef {object} Callbacks
@@ -31,9 +31,11 @@ import { placeInTour } from '../../run/guides/tour-progress.js';
 
 /**
  * The place of a run in a tour or a mission. `lines` are the actions of the tour's buttons.
- * @typedef {{tour: string, edition?: number, lines: string[], place: Partial<import('../../element/tour/tour-card.js').Progress>}
- *   | {mission: import('../../engine/messages.js').Mission, isShown: boolean}} Guide
+ * @typedef {{tour: string, edition?: number, lines: string[], place: Partial<import('../../lab/element/tour/tour-card.js').Progress>}
+ *   | {mission: import('../../lab/engine/messages.js').Mission, isShown: boolean}} Guide
  */
+
+const NOT_LOADED = 'The lesson could not be loaded. Reload the page to try again.';
 
 /** @param {Page} page */
 async function loadGuides({ catalog, onDone }) {
@@ -133,22 +135,24 @@ export async function takeTour(page, id, place = { at: 0, focus: null }, isInPla
   const [{ tours }, scenarios, { scriptOf }] = await Promise.all([
     loadGuides(page),
     page.catalog.listing,
-    import('../../run/guides/chapter.js'),
-    import('../../element/tour/tour-card.js'),
+    import('../../lab/run/guides/chapter.js'),
+    import('../../lab/element/tour/tour-card.js'),
   ]);
   const tour = tours.find((one) => one.id === id);
   const chapter = tour?.chapters[place.at];
   const found = scenarios.find((one) => one.id === chapter?.scenario);
-  if (!tour || !chapter || !found) return page.warn('The lesson could not be loaded. Reload the page to try again.');
+  if (!tour || !chapter || !found) return page.warn(NOT_LOADED);
   const options = { scenario: found.id, startAt: chapter.at, isInPlace };
-  await openWithCard(page, scriptOf(found.text, chapter, tour.title), options, (run) =>
-    showTourCard(page, run, tour, place),
-  );
+  const before = page.runs.shown();
+  const script = await scriptOf(found.text, chapter, tour.title).catch(() => null);
+  if (before !== page.runs.shown()) return;
+  if (script === null) return page.warn(NOT_LOADED);
+  await openWithCard(page, script, options, (run) => showTourCard(page, run, tour, place));
 }
 
 /** @param {Page} page @param {Run} run @param {Tour} tour @param {Bookmark} place */
 async function showTourCard(page, run, tour, place) {
-  const { createTourCard } = await import('../../element/tour/tour-card.js');
+  const { createTourCard } = await import('../../lab/element/tour/tour-card.js');
   const lines = tour.chapters.flatMap(({ tries }) => tries);
   const card = createTourCard(run.element, tour, place, {
     tours: page.catalog.tours,
@@ -252,7 +256,7 @@ export async function leaveGuide({ runs, navigation }) {
   if (!guided.lab) await guided.ready.catch(() => {});
   const { lab, shownView } = guided;
   if (!lab || !shownView || guided !== runs.shown().element) return;
-  const record = freePlayFrom(/** @type {import('../../run/saved/journal.js').JournalledLab} */ (lab), {
+  const record = freePlayFrom(/** @type {import('../../lab/run/saved/journal.js').JournalledLab} */ (lab), {
     ...shownView,
     tab: 'over-time',
   });

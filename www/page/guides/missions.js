@@ -2,15 +2,15 @@
  * The card of a mission: it states the goal, counts the user's actions and compares them with par.
  */
 
-import { followMission, missionOf, panelFor, starsFor } from '../../run/guides/mission.js';
-import { doneWords, foundWords, hintsOf, scoreWords, starWords } from '../../text/missions.js';
+import { followMission, missionOf, panelFor, starsFor } from '../../lab/run/guides/mission.js';
+import { doneWords, foundWords, hintsOf, scoreWords, starWords } from '../../lab/text/missions.js';
 import { h, setText, show } from '../../viewer/dom.js';
-import { drawGuide, guideCard, sendCommand } from '../../view/guide.js';
+import { drawGuide, guideCard, sendCommand } from '../../lab/view/guide.js';
 
-export { missionScript } from '../../run/guides/mission.js';
+export { missionScript } from '../../lab/run/guides/mission.js';
 
-/** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
-/** @typedef {import('../../engine/messages.js').Mission} Mission */
+/** @typedef {import('../../lab/element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../../lab/engine/messages.js').Mission} Mission */
 
 /**
  * Callbacks from the page. `done` records the stars earned, and `next` starts the next mission.
@@ -42,10 +42,10 @@ function partsOf() {
 /**
  * A checker result and its search config.
  * @typedef {object} Find
- * @property {import('../../engine/messages.js').Counterexample} found
- * @property {import('../../engine/messages.js').SearchStatus['ending']} ending
- * @property {import('../../engine/messages.js').Setup} setup
- * @property {import('../../engine/messages.js').Parser} parser
+ * @property {import('../../lab/engine/messages.js').Counterexample} found
+ * @property {import('../../lab/engine/messages.js').SearchStatus['ending']} ending
+ * @property {import('../../lab/engine/messages.js').Setup} setup
+ * @property {import('../../lab/engine/messages.js').Parser} parser
  * @property {string[]} rules - the ids of the disabled rules
  */
 
@@ -78,7 +78,7 @@ export function createMissionCard(element, { mission, isShown, hasFocus }, page)
   let progress = { actions: 0, spoiled: '', isDone: false };
   draw(panel, progress);
 
-  /** @param {import('../../engine/messages.js').Lab} lab */
+  /** @param {import('../../lab/engine/messages.js').Lab} lab */
   const begin = async (lab) => {
     const progressNow = followMission(lab, mission);
     const look = () => {
@@ -100,7 +100,7 @@ export function createMissionCard(element, { mission, isShown, hasFocus }, page)
   return panel.container;
 }
 
-/** @param {Panel} panel @param {import('../../run/guides/mission.js').Progress} progress */
+/** @param {Panel} panel @param {import('../../lab/run/guides/mission.js').Progress} progress */
 function draw({ element, mission, isShown, hints, ...parts }, { actions, spoiled, isDone }) {
   const isWon = isDone && spoiled === '';
   const all = hintsOf(mission, element.lab);

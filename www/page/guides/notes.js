@@ -5,7 +5,7 @@
 import { fetchCss } from '../../viewer/css.js';
 import { h, setText } from '../../viewer/dom.js';
 
-/** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../../lab/element.js').ConsensusLab} ConsensusLab */
 
 /** @param {number} ms */
 const minutesOf = (ms) => `${Math.floor(ms / 60_000)}:${`${Math.floor(ms / 1000) % 60}`.padStart(2, '0')}`;

@@ -3,12 +3,12 @@
  * who can mark the class's answer with its number.
  */
 
-import { controlOf } from '../../element/input/keys.js';
-import { sendCommand } from '../../view/guide.js';
+import { controlOf } from '../../lab/element/input/keys.js';
+import { sendCommand } from '../../lab/view/guide.js';
 import { byId } from '../by-id.js';
 import { openNotes } from './notes.js';
 
-/** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../../lab/element.js').ConsensusLab} ConsensusLab */
 
 /** Ends the presentation. @type {(() => void) | null} */
 let end = null;

@@ -3,8 +3,9 @@
  * Presentation remotes send Page Up and Page Down.
  */
 
-import { controlOf } from '../../element/input/keys.js';
-import { sendCommand } from '../../view/guide.js';
+import { controlOf } from '../../lab/element/input/keys.js';
+import { sendCommand } from '../../lab/view/guide.js';
+import { marksOf } from '../../lab/run/time/marks.js';
 
 /** @type {Record<string, 1 | -1>} */
 const ARROWS = { ArrowRight: 1, ArrowLeft: -1 };
@@ -46,7 +47,7 @@ function turnCard(card, by) {
   if (button instanceof HTMLElement && !button.hidden && !button.hasAttribute('data-leaves')) button.click();
 }
 
-/** @param {import('../../element.js').ConsensusLab} element @param {1 | -1} by */
+/** @param {import('../../lab/element.js').ConsensusLab} element @param {1 | -1} by */
 async function turnSlide(element, by) {
   const lab = await element.ready;
   const { frame } = lab.status();
@@ -55,7 +56,7 @@ async function turnSlide(element, by) {
   if (by > 0 && endMs !== null) {
     await lab.finish();
     lab.seek(frame);
-    if (!lab.marks(0).some((mark) => mark.frame > frame && mark.timeMs <= endMs)) return;
+    if (!marksOf(lab).some((mark) => mark.frame > frame && mark.timeMs <= endMs)) return;
   }
   // Frame 0 has no nodes.
   if (by > 0 || lab.neighbour(by, 'key') > 0) await element.step(by);

@@ -1,10 +1,10 @@
 /** Keeps the home screen's cluster going: on real workers if it can, and in the simulator otherwise. */
 
-import { untilStepBuilt } from '../../engine/compiling.js';
-import { EngineError } from '../../engine/engine-error.js';
-import { sendCommand } from '../../view/guide.js';
+import { untilStepBuilt } from '../../lab/engine/compiling.js';
+import { EngineError } from '../../lab/engine/engine-error.js';
+import { sendCommand } from '../../lab/view/guide.js';
 
-/** @typedef {import('../../run/saved/journal.js').JournalledLab} Lab */
+/** @typedef {import('../../lab/run/saved/journal.js').JournalledLab} Lab */
 /** @typedef {'real' | 'no-workers' | 'compiling' | 'continued' | 'branch'} Mode */
 
 /** The cluster is stopped here, before its recording is full. That takes Raft about half an hour. */
@@ -20,7 +20,7 @@ export class HomeCluster {
   #isTouched = false;
   #isStepBuilt = false;
 
-  /** @param {import('../../element.js').ConsensusLab} element - has not opened yet @param {import('../../element/actions/declared-offers.js').Home} home */
+  /** @param {import('../../lab/element.js').ConsensusLab} element - has not opened yet @param {import('../../lab/element/actions/declared-offers.js').Home} home */
   constructor(element, home) {
     this.element = element;
     this.home = home;

@@ -11,7 +11,7 @@ import { OWN, isHome } from '../runs/runs.js';
 import { entryOf, setScreen } from '../runs/screens.js';
 import { setText, show } from '../../viewer/dom.js';
 
-/** @typedef {import('../../element/actions/declared-offers.js').Home} Home */
+/** @typedef {import('../../lab/element/actions/declared-offers.js').Home} Home */
 
 const DRAW_EVERY_MS = 500;
 
@@ -109,7 +109,7 @@ export class HomeScreen {
     show(inRun.again, cluster !== null);
     if (!cluster) {
       setText(homePart('lead'), '');
-      show(homePart('continue'), false);
+      show(inRun.stored, false);
       return;
     }
     this.#timer = window.setTimeout(() => this.update(), DRAW_EVERY_MS);
@@ -126,13 +126,13 @@ export class HomeScreen {
     void this.#offerStoredRun();
   }
 
+  /** The button is above the cards, because whatever is below a live cluster moves as that runs. */
   async #offerStoredRun() {
     const { autosave } = this.#page;
     const stored = await autosave.latest();
-    const button = homePart('continue');
-    show(button, stored !== undefined && this.#shown !== null);
+    show(inRun.stored, stored !== undefined && this.#shown !== null);
     if (!stored) return;
-    setText(button, stored.record.title ? `Continue “${stored.record.title}”` : 'Continue your last run');
-    button.onclick = () => autosave.open(stored.key);
+    inRun.stored.title = stored.record.title ?? '';
+    inRun.stored.onclick = () => autosave.open(stored.key);
   }
 }

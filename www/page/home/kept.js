@@ -4,8 +4,8 @@
  */
 
 import { isSaving, setSetting, setting } from '../storage/store.js';
-import { captureRun } from '../../run/saved/capture.js';
-import { readRecord } from '../../run/saved/record.js';
+import { captureRun } from '../../lab/run/saved/capture.js';
+import { readRecord } from '../../lab/run/saved/record.js';
 
 /** The sessionStorage prefix of a protocol's saved run. */
 const KEPT = 'consensus-lab.home.';
@@ -41,7 +41,7 @@ export function keepCluster({ home: { key }, lab, element }, storedKey) {
   if ('text' in saved) setSetting(KEPT + key, saved.text, 'sessionStorage');
 }
 
-/** @param {string} key @param {(words: string) => void} warn @returns {import('../../run/open.js').Past | null} */
+/** @param {string} key @param {(words: string) => void} warn @returns {import('../../lab/run/open.js').Past | null} */
 export function keptCluster(key, warn) {
   const text = isSaving() && setting(KEPT + key, 'sessionStorage');
   if (!text) return null;

@@ -3,7 +3,7 @@
 import { byId } from '../by-id.js';
 import { h, once, setAttribute } from '../../viewer/dom.js';
 
-/** @typedef {import('../../element/actions/declared-offers.js').Home} Home */
+/** @typedef {import('../../lab/element/actions/declared-offers.js').Home} Home */
 
 const PACKAGE = new URL('../../../pkg/', import.meta.url);
 

@@ -1,11 +1,10 @@
 /** Makes the script that “Break it” opens. */
 
 import { FORMER_STORIES } from '../runs/routes.js';
-import { withComment, withLine, withRulesOff } from '../../engine/script-text.js';
-import { list } from '../../text/format.js';
+import { list } from '../../lab/text/format.js';
 
 /** @typedef {import('./catalog.js').Scenario} Scenario */
-/** @typedef {import('../../engine/messages.js').Setup} Setup */
+/** @typedef {import('../../lab/engine/messages.js').Setup} Setup */
 
 /** @param {Scenario} scenario */
 const brokenTitle = ({ title }) => `Broken: ${title}`;
@@ -23,13 +22,15 @@ export const named = (rules) =>
 /**
  * A story's script without its rules, with a title, a description and a verdict that say so.
  * @param {Scenario} scenario
- * @param {Setup} setup - of the story's protocol
+ * @param {Pick<import('../../lab/engine/messages.js').Lab, 'setup' | 'editScript'>} lab - of the story's protocol
  */
-export function brokenScript(scenario, setup) {
+export function brokenScript(scenario, { setup, editScript }) {
   const rules = breaksOf(scenario, setup);
   const ids = rules.map(({ id }) => id);
-  let script = withComment(scenario.text, `The same ${scenario.story ? 'story' : 'run'} without ${named(rules)}.`);
-  script = withLine(script, 'title', brokenTitle(scenario));
-  script = withRulesOff(script, ids);
-  return withLine(script, 'verdict', `broken, fixed by ${ids.join(', ')}`);
+  return editScript(scenario.text, [
+    { do: 'comment', text: `The same ${scenario.story ? 'story' : 'run'} without ${named(rules)}.` },
+    { do: 'line', keyword: 'title', argument: brokenTitle(scenario) },
+    { do: 'rules-off', ids },
+    { do: 'line', keyword: 'verdict', argument: `broken, fixed by ${ids.join(', ')}` },
+  ]);
 }

@@ -5,23 +5,23 @@
 import { chaptersDone, starsWon } from '../guides/guide-progress.js';
 import { draftEntry } from './draft-entries.js';
 import { missionEntry, scenarioEntry, storyEntry, tourEntry } from './library.js';
-import { loadEngine } from '../../run/open.js';
-import { clockOf } from '../../element/scene.js';
-import { clock, count, dateAndTime } from '../../text/format.js';
+import { loadEngine } from '../../lab/run/open.js';
+import { clockOf } from '../../lab/element/scene.js';
+import { clock, count, dateAndTime } from '../../lab/text/format.js';
 
 /**
  * A story's place among its protocol's, its line in the library, the rules that “Break it” turns off, and search terms.
  * @typedef {{place: number, summary: string, breaks: string[], terms: string}} Story
  */
-/** @typedef {import('../../run/open.js').Scenario & {group?: string, story?: Story}} Scenario */
+/** @typedef {import('../../lab/run/open.js').Scenario & {group?: string, story?: Story}} Scenario */
 
 /**
  * @typedef {object} Catalog
  * @property {Promise<Scenario[]>} listing - the scenarios; empty if loading failed, which the picker reports
  * @property {Scenario[]} listed - the resolved value of `listing`
  * @property {string} whyNoList
- * @property {import('../../engine/messages.js').Tour[]} tours
- * @property {import('../../engine/messages.js').Mission[]} missions
+ * @property {import('../../lab/engine/messages.js').Tour[]} tours
+ * @property {import('../../lab/engine/messages.js').Mission[]} missions
  * @property {string[]} homes - the keys of the protocols that have a home screen
  * @property {Map<string, string>} ruleTitles - rule titles by id, for the protocols loaded so far; used for search
  */
@@ -103,7 +103,7 @@ export function storiesIn(scenarios, key) {
 /**
  * The picker's groups: open runs, stories, lessons, free play, and the scenarios that only a search finds.
  * @param {Catalog} catalog
- * @param {import('../../engine/messages.js').Setup | undefined} setup - the current run's setup, if it has opened
+ * @param {import('../../lab/engine/messages.js').Setup | undefined} setup - the current run's setup, if it has opened
  * @param {import('../runs/runs.js').Run[]} others
  * @param {import('../storage/stored-runs.js').StoredRun[]} stored - the edited runs that are not open
  * @param {import('../storage/drafts.js').Draft[]} [drafts]
@@ -196,12 +196,12 @@ export function groupsOf(
   ];
 }
 
-/** @param {import('../../engine/messages.js').ProtocolEntry} protocol */
+/** @param {import('../../lab/engine/messages.js').ProtocolEntry} protocol */
 function protocolEntry({ key, title, summary }) {
   return { id: PROTOCOL + key, words: title, search: key, about: summary };
 }
 
-/** @param {import('../../engine/messages.js').ProtocolEntry} protocol */
+/** @param {import('../../lab/engine/messages.js').ProtocolEntry} protocol */
 function realTimeEntry({ key, title }) {
   const about = 'Each node runs in a Web Worker, on real timers';
   return { id: REAL_TIME + key, words: `${title} in real time`, search: `${about} realtime`, about };

@@ -1,7 +1,7 @@
 /** The picker's entries for the user's drafts. */
 
-import { argumentOf } from '../../engine/script-text.js';
-import { count, dateAndTime } from '../../text/format.js';
+import { argumentOf } from '../../lab/engine/script-text.js';
+import { count, dateAndTime } from '../../lab/text/format.js';
 
 /** The prefix of a draft's entry. */
 export const DRAFT = 'draft ';

@@ -23,7 +23,7 @@ import { OWN } from '../runs/runs.js';
 import { entryOf, screenOf } from '../runs/screens.js';
 import { freePlayScript, openCluster } from '../settings.js';
 import { discardDraft, listDrafts } from '../storage/drafts.js';
-import { hasScriptsSeed } from '../../engine/script.js';
+import { hasScriptsSeed } from '../../lab/engine/script.js';
 
 /** @typedef {import('../runs/runs.js').Run} Run */
 /**
@@ -110,7 +110,7 @@ export class LibraryMenu {
     if (id.startsWith('mission ')) return takeMission(page, id.slice('mission '.length));
     const found = (await catalog.listing).find((one) => one.id === id);
     if (found?.story || id === FIRST_LESSON.scenario) return location.assign(`#${id}`);
-    const script = found?.text ?? freePlayScript(runs.shown().element.lab?.setup);
+    const script = found?.text ?? freePlayScript(runs.shown().element.lab);
     navigation.open(script, { scenario: id });
   }
 }
@@ -119,7 +119,7 @@ export class LibraryMenu {
  * The library's id for a run that was opened without one.
  * @param {import('./catalog.js').Catalog} catalog
  * @param {Run} run
- * @param {import('../../engine/messages.js').Setup} setup
+ * @param {import('../../lab/engine/messages.js').Setup} setup
  */
 export function scenarioOf({ listed: scenarios }, { isEdited, element }, setup) {
   const found =

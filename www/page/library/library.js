@@ -2,12 +2,12 @@
  * The picker's entries for tours, missions and scenarios, and the ranked search over them.
  */
 
-import { argumentOf, descriptionOf, fixOf, isDeclaredBroken, tableTextOf } from '../../engine/script-text.js';
-import { lessonNumber } from '../../text/lessons.js';
-import { starWords } from '../../text/missions.js';
+import { argumentOf, descriptionOf, fixOf, isDeclaredBroken, tableTextOf } from '../../lab/engine/script-text.js';
+import { lessonNumber } from '../../lab/text/lessons.js';
+import { starWords } from '../../lab/text/missions.js';
 
-/** @typedef {import('../../engine/messages.js').Mission} Mission */
-/** @typedef {import('../../engine/messages.js').Tour} Tour */
+/** @typedef {import('../../lab/engine/messages.js').Mission} Mission */
+/** @typedef {import('../../lab/engine/messages.js').Tour} Tour */
 /** @typedef {import('./catalog.js').Scenario} Scenario */
 /** @typedef {import('./picker.js').Entry} Entry */
 

@@ -11,11 +11,11 @@ import { inRun } from '../in-run.js';
 import { BROKEN } from '../runs/routes.js';
 import { hasWork } from '../runs/runs.js';
 import { entryOf, screenOf, setScreen } from '../runs/screens.js';
-import { loadEngine, messageOf } from '../../run/open.js';
+import { loadEngine, messageOf } from '../../lab/run/open.js';
 import { setAttribute, setText, show } from '../../viewer/dom.js';
 
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'undo' | 'warn'>} Page */
-/** @typedef {import('../../element/actions/declared-offers.js').Home} Home */
+/** @typedef {import('../../lab/element/actions/declared-offers.js').Home} Home */
 /** @typedef {import('../runs/runs.js').Run} Run */
 /** @typedef {import('./catalog.js').Scenario} Scenario */
 
@@ -47,7 +47,7 @@ export async function openBroken({ runs, navigation, catalog, warn }, id) {
   try {
     // Only a lab has the titles of the rules.
     const lab = await (await loadEngine()).openLab(scenario.text, { engine: 'in-page' });
-    const script = brokenScript(scenario, lab.setup);
+    const script = brokenScript(scenario, lab);
     const keywords = lab.setup.parsed.lines.map(({ keyword }) => keyword);
     lab.dispose();
     if (before !== runs.shown()) return;

@@ -8,8 +8,8 @@ export const withoutMap = (js) => js.replace(/(?<=\n)\/\/# sourceMappingURL=data
 
 /**
  * A line of a step, where the editor has it.
- * @param {import('../../engine/shapes.js').SourceLine} entry
- * @returns {import('../../engine/shapes.js').SourceLine & {place?: string}}
+ * @param {import('../../lab/engine/shapes.js').SourceLine} entry
+ * @returns {import('../../lab/engine/shapes.js').SourceLine & {place?: string}}
  */
 export function inBundle(entry) {
   if (entry.bundleLine === undefined) return entry;

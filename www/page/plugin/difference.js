@@ -1,10 +1,10 @@
 /** Finds the step from which a run differs after an edit of its plug-in. */
 
-import { nextTask } from '../../engine/drive.js';
-import { stepOf } from '../../run/play/step-number.js';
+import { nextTask } from '../../lab/engine/drive.js';
+import { stepOf } from '../../lab/run/play/step-number.js';
 
-/** @typedef {import('../../engine/messages.js').Lab} Lab */
-/** @typedef {import('../../engine/messages.js').Frame} Frame */
+/** @typedef {import('../../lab/engine/messages.js').Lab} Lab */
+/** @typedef {import('../../lab/engine/messages.js').Frame} Frame */
 /** `frame` is null if the runs are the same. @typedef {{frame: number | null, text: string}} Difference */
 
 /** The page gets a turn after this many frames. */
@@ -16,7 +16,7 @@ const MATCH_FRAMES_MAX = 50;
 
 /** @param {Lab} lab @param {number} frame */
 function frameOf(lab, frame) {
-  return lab.seek(frame).frame === frame ? lab.frame({ isTextOnly: true }) : null;
+  return lab.seek(frame).frame === frame ? lab.frame() : null;
 }
 
 /** @param {Lab} lab @param {number} frame */
@@ -134,10 +134,10 @@ export async function matchingFrames(before, after, frames, difference, signal) 
   for (const frame of frames.filter((one) => one >= parting)) {
     await nextTask();
     signal.throwIfAborted();
-    const { line, timeMs } = before.frame({ frame, isTextOnly: true });
+    const { line, timeMs } = before.frame({ frame });
     const first = Math.max(next, timeMs > 0 ? after.frameAt(timeMs - 1, 'all') + 1 : 0);
     for (let at = first; at <= Math.min(last, first + MATCH_FRAMES_MAX); at += 1) {
-      if (after.frame({ frame: at, isTextOnly: true }).line !== line) continue;
+      if (after.frame({ frame: at }).line !== line) continue;
       found.push(at);
       next = at + 1;
       break;

@@ -1,11 +1,11 @@
 /** The pane beside the run: the verdict and the search above the code, and messages and further buttons below it. */
 
 import { h, setAttribute, setText, show } from '../../viewer/dom.js';
-import { SIGNS, createSearchResult } from '../../view/failure/search-result.js';
+import { SIGNS, createSearchResult } from '../../lab/view/failure/search-result.js';
 import { inBundle } from './bundle.js';
 
 /** @typedef {import('./verdict.js').Verdict} Verdict */
-/** @typedef {import('../../engine/shapes.js').SourceLine} SourceLine */
+/** @typedef {import('../../lab/engine/shapes.js').SourceLine} SourceLine */
 /** @typedef {ReturnType<typeof createPane>} Pane */
 
 /** A step whose lines are further apart gets links to them, since some may be out of view. */

@@ -3,10 +3,10 @@
  * editor shows and when it opens.
  */
 
-import { crc32 } from '../../engine/crc32.js';
-import { loadEngine, messageOf } from '../../run/open.js';
-import { readPlugin } from '../../run/plugin-code.js';
-import { sendCommand } from '../../view/guide.js';
+import { crc32 } from '../../runtime/crc32.js';
+import { loadEngine, messageOf } from '../../lab/run/open.js';
+import { readPlugin } from '../../lab/run/plugin-code.js';
+import { sendCommand } from '../../lab/view/guide.js';
 import { lastProtocol } from '../storage/drafts.js';
 import { download } from '../share/download.js';
 import { createResults, savedTestOf } from './results.js';
@@ -14,7 +14,7 @@ import { createSearching } from './searching.js';
 import { createSession } from './session.js';
 import { tryOut, warningsOf } from './trial.js';
 
-/** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
+/** @typedef {import('../../lab/engine/plugins.js').Plugin} Plugin */
 /** @typedef {import('./plugins.js').Page} Page */
 /** @typedef {import('./plugins.js').Tools} Tools */
 
@@ -31,7 +31,7 @@ function saveTest(lab) {
   return `Downloaded ${file}. If your code is in ${key}.js, put it in the folder ${key}.failures beside that file. “consensus-lab test ${key}.js” then replays it.`;
 }
 
-/** @param {import('../../element.js').ConsensusLab} element */
+/** @param {import('../../lab/element.js').ConsensusLab} element */
 async function showSteps(element) {
   const frame = element.lab?.mainFailure();
   if (frame === undefined) return;

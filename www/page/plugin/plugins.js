@@ -3,20 +3,20 @@
  * editor is loaded on first use.
  */
 
-import { messageOf } from '../../run/open.js';
-import { ownPlugin, sharedSource } from '../../run/plugin-code.js';
+import { messageOf } from '../../lab/run/open.js';
+import { ownPlugin, sharedSource } from '../../lab/run/plugin-code.js';
 import { setPagePlugin } from '../runs/core-query.js';
 import { createScriptField } from '../editor/script-field.js';
 import { lastProtocol } from '../storage/drafts.js';
 import { setSetting, setting } from '../storage/store.js';
 
-/** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
+/** @typedef {import('../../lab/engine/plugins.js').Plugin} Plugin */
 
 /**
  * @typedef {object} Page
  * @property {HTMLElement} opener - the button that shows the code of the run's plug-in
  * @property {() => import('../runs/runs.js').Run} shownRun
- * @property {(script: string, plugin: Plugin, past?: import('../../run/open.js').Past) => void} run
+ * @property {(script: string, plugin: Plugin, past?: import('../../lab/run/open.js').Past) => void} run
  * @property {(script: string, plugin: Plugin) => void} runToFailure - opens a run on the steps of its failure
  * @property {() => boolean} hasRoom - whether the editor may open without being asked for
  * @property {() => void} onOpen - closes the other drawers
@@ -67,7 +67,7 @@ export function createPlugins(page) {
     openFile: async (/** @type {File} */ file) => (await loadEditor()).openFile(file),
     openDraft: (/** @type {Plugin} */ plugin) => withEditor((loaded) => loaded.openDraft(plugin)),
     close: () => editor?.close(),
-    /** Follows the shown run. @param {import('../../engine/messages.js').Setup} setup */
+    /** Follows the shown run. @param {import('../../lab/engine/messages.js').Setup} setup */
     show(setup) {
       const plugin = ownPlugin(setup);
       if (plugin && !plugin.from) own = plugin;

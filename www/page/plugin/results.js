@@ -1,6 +1,6 @@
 /** Shows what is known about the text in the editor. Whatever was computed with another text is marked as older. */
 
-import { explainedOn } from '../../element/failure/failures.js';
+import { explainedOn } from '../../lab/element/failure/failures.js';
 import { setText, show } from '../../viewer/dom.js';
 import { testOf } from './saved-test.js';
 import { comparisonOf } from './trial.js';

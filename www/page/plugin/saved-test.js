@@ -1,14 +1,14 @@
 /** Turns a failing run into a script that `consensus-lab test` replays: it fails with the bug, and passes with the fix. */
 
-import { linesWithout, textOf } from '../../engine/script.js';
-import { branchScript } from '../../run/saved/capture-link.js';
+import { linesWithout, textOf } from '../../lab/engine/script.js';
+import { branchScript } from '../../lab/run/saved/capture-link.js';
 
 /** Only with this mark does the command skip the lines that a fix makes impossible. */
 const markOf = (/** @type {string} */ property) => `# origin: search property=${property}\n`;
 const END = 'verdict    holds\n';
 
 /**
- * @param {import('../../run/saved/journal.js').JournalledLab} lab
+ * @param {import('../../lab/run/saved/journal.js').JournalledLab} lab
  * @param {import('./verdict.js').Failure | null} failure - null for a counterexample that no longer fails
  */
 export function testOf(lab, failure) {

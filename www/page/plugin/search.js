@@ -1,9 +1,9 @@
 /** The search beside the code. It is the engine's session of `consensus-lab test`, and this only gives it a title. */
 
-import { startSearch } from '../../engine/checker.js';
+import { startSearch } from '../../lab/engine/checker.js';
 
-/** @typedef {import('../../engine/checker.js').TestKnown} Known */
-/** `script` is that of a failure. @typedef {import('../../view/failure/search-result.js').SearchResult & {script?: string}} Result */
+/** @typedef {import('../../lab/engine/checker.js').TestKnown} Known */
+/** `script` is that of a failure. @typedef {import('../../lab/view/failure/search-result.js').SearchResult & {script?: string}} Result */
 
 /** @param {Known | undefined} known - the last report @param {string} [error] @returns {Result} */
 export function resultOfSearch(known, error) {
@@ -19,7 +19,7 @@ export function resultOfSearch(known, error) {
 }
 
 /**
- * @param {Pick<import('../../engine/messages.js').Lab, 'setup'>} lab
+ * @param {Pick<import('../../lab/engine/messages.js').Lab, 'setup'>} lab
  * @param {{limitMs: number, mayEndEarly: boolean, megabytes: number | null,
  *   onProgress: (text: string) => void, onEnd: (result: Result) => void}} options
  * @returns {() => void} ends the search with what it has

@@ -1,9 +1,9 @@
 /** The state of the search beside the code. A result belongs to the text that was searched. */
 
-import { messageOf } from '../../run/open.js';
+import { messageOf } from '../../lab/run/open.js';
 import { withLab } from './trial.js';
 
-/** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
+/** @typedef {import('../../lab/engine/plugins.js').Plugin} Plugin */
 /** @typedef {import('./search.js').Result} Result */
 
 /** As long as `consensus-lab test` searches. */

@@ -1,7 +1,7 @@
 /** The text in the editor, and its way into the run. An edit replaces the run only if the code does not fail there. */
 
-import { messageOf } from '../../run/open.js';
-import { sendCommand } from '../../view/guide.js';
+import { messageOf } from '../../lab/run/open.js';
+import { sendCommand } from '../../lab/view/guide.js';
 import { readCoreQuery } from '../runs/core-query.js';
 import { lastProtocol, saveDraft } from '../storage/drafts.js';
 import { withoutMap } from './bundle.js';
@@ -9,7 +9,7 @@ import { createPane } from './pane.js';
 import { createPendingEdits } from './pending-edits.js';
 import { comparisonOf, tryOut } from './trial.js';
 
-/** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
+/** @typedef {import('../../lab/engine/plugins.js').Plugin} Plugin */
 /** @typedef {import('./plugins.js').Page} Page */
 /** @typedef {ReturnType<typeof createSession>} Session */
 /**

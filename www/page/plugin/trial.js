@@ -3,19 +3,19 @@
  * run and is compared with it, until the user changes the run itself.
  */
 
-import { explainedOn } from '../../element/failure/failures.js';
-import { whatRuns, withLine } from '../../engine/script-text.js';
-import { actionsIn } from '../../engine/script.js';
-import { replay, withJournal } from '../../run/saved/journal.js';
-import { loadEngine } from '../../run/open.js';
-import { hasSteps } from '../../text/chain.js';
+import { explainedOn } from '../../lab/element/failure/failures.js';
+import { whatRuns } from '../../lab/engine/script-text.js';
+import { actionsIn } from '../../lab/engine/script.js';
+import { replay, withJournal } from '../../lab/run/saved/journal.js';
+import { loadEngine } from '../../lab/run/open.js';
+import { hasSteps } from '../../lab/text/chain.js';
 import { findDifference, matchingFrames } from './difference.js';
 import { testOf } from './saved-test.js';
 import { failureOf } from './verdict.js';
 
-/** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
-/** @typedef {import('../../run/saved/journal.js').JournalledLab} Lab */
-/** @typedef {import('../../run/saved/record.js').Record} Record */
+/** @typedef {import('../../lab/engine/plugins.js').Plugin} Plugin */
+/** @typedef {import('../../lab/run/saved/journal.js').JournalledLab} Lab */
+/** @typedef {import('../../lab/run/saved/record.js').Record} Record */
 /**
  * `frames` are those of the failure's rows.
  * @typedef {{plugin: Plugin, record: Record, failure: import('./verdict.js').Failure, test: string,
@@ -25,7 +25,7 @@ import { failureOf } from './verdict.js';
  * @typedef {object} Comparison
  * @property {Baseline} baseline
  * @property {import('./difference.js').Difference} difference
- * @property {import('../../engine/shapes.js').Explanation | null} rows - the failure's steps, if they no longer fail
+ * @property {import('../../lab/engine/shapes.js').Explanation | null} rows - the failure's steps, if they no longer fail
  * @property {string} unplayed - says which of the user's actions could not be repeated; empty for none
  * @property {number} skipped - how many more of the script's actions are impossible
  * @property {string} run - the `identityOf` the replay
@@ -59,7 +59,7 @@ export function comparisonOf(lab) {
   return comparison?.run === identityOf(lab) ? comparison : null;
 }
 
-/** The plug-in's warnings, each after a space. @param {import('../../engine/messages.js').Lab} lab */
+/** The plug-in's warnings, each after a space. @param {import('../../lab/engine/messages.js').Lab} lab */
 export function warningsOf(lab) {
   return (lab.pluginWarnings?.() ?? []).map((text) => ` Warning: ${text}.`).join('');
 }
@@ -174,7 +174,10 @@ export async function tryOut(plugin, shown, signal) {
   const selected = frame < (shown.mainFailure() ?? 0) ? frame : null;
   const baseline = baselineOf(shown);
   const record = baseline?.record ?? recordOf(shown);
-  const script = whatRuns(record.script).protocol === key ? record.script : withLine(record.script, 'protocol', key);
+  const script =
+    whatRuns(record.script).protocol === key
+      ? record.script
+      : shown.editScript(record.script, [{ do: 'line', keyword: 'protocol', argument: key }]);
   return withLab({ plugin, script, seed: record.seed, signal }, async (lab) => {
     if (baseline) {
       comparisons.set(plugin, await compare(lab, baseline, selected, signal));

@@ -1,14 +1,14 @@
 /** Says whether a run fails, and compares that with the failure that the user is fixing. */
 
-import { stepOf } from '../../run/play/step-number.js';
-import { count } from '../../text/format.js';
+import { stepOf } from '../../lab/run/play/step-number.js';
+import { count } from '../../lab/text/format.js';
 
-/** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** @typedef {import('../../lab/engine/messages.js').Lab} Lab */
 /** `property` is null if only an assertion fails. @typedef {{frame: number, timeMs: number, property: string | null}} Failure */
 /** @typedef {{kind: 'fails' | 'holds' | 'open', title: string, text: string}} Verdict */
 
 /** @param {Lab} lab @param {number} frame */
-const propertiesAt = (lab, frame) => lab.frame({ frame, isTextOnly: true }).properties;
+const propertiesAt = (lab, frame) => lab.frame({ frame }).properties;
 
 /** @param {Lab} lab @param {string} id */
 const titleOf = (lab, id) => `“${lab.setup.properties.find((one) => one.id === id)?.title ?? id}”`;

@@ -21,7 +21,7 @@ export function readCoreQuery(address, name = 'core') {
   return { core: '', refusal: `The module ${given} was not loaded: ${rule}.` };
 }
 
-/** @type {import('../../engine/plugins.js').Plugin | undefined} */
+/** @type {import('../../lab/engine/plugins.js').Plugin | undefined} */
 let plugin;
 
 /** @param {typeof plugin} shown - the shown run's @param {typeof plugin} own - the user's, which yields to `?core=` */

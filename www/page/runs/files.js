@@ -2,10 +2,10 @@
 
 import { byId } from '../by-id.js';
 import { examine, receiveFiles } from './open-file.js';
-import { readText } from '../../engine/text-file.js';
-import { restorePlugin } from '../../run/plugin-code.js';
-import { isSavedRun, readRecord } from '../../run/saved/record.js';
-import { sendCommand } from '../../view/guide.js';
+import { readText } from '../../lab/engine/text-file.js';
+import { restorePlugin } from '../../lab/run/plugin-code.js';
+import { isSavedRun, readRecord } from '../../lab/run/saved/record.js';
+import { sendCommand } from '../../lab/view/guide.js';
 
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'editor' | 'drawers' | 'notify'>} Page */
 
@@ -43,7 +43,7 @@ async function openFile(page, text, name) {
 
 /**
  * A script without an end plays as it opens, and any other is recorded at once.
- * @param {import('../../element.js').ConsensusLab} element
+ * @param {import('../../lab/element.js').ConsensusLab} element
  */
 function pauseAtFailure(element) {
   const stop = async () => {

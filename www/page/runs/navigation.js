@@ -5,7 +5,7 @@ import { pagePlugin } from './core-query.js';
 import { OWN } from './runs.js';
 import { entryOf } from './screens.js';
 
-/** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
+/** @typedef {import('../../lab/engine/plugins.js').Plugin} Plugin */
 /**
  * `isInPlace`: the browser's history has the run's entry already.
  * @typedef {Partial<import('./runs.js').OpenOptions> & {isInPlace?: boolean}} Options

@@ -1,11 +1,11 @@
 /** Opens the files that are dropped on the page or chosen in a dialog. Nothing is uploaded. */
 
 import { pageCore } from './core-query.js';
-import { showsTrace } from '../../element/scene.js';
-import { lineOf } from '../../engine/script.js';
-import { readText } from '../../engine/text-file.js';
-import { diagnosticOf, loadEngine, messageOf } from '../../run/open.js';
-import { ownPlugin } from '../../run/plugin-code.js';
+import { showsTrace } from '../../lab/element/scene.js';
+import { lineOf } from '../../lab/engine/script.js';
+import { readText } from '../../lab/engine/text-file.js';
+import { diagnosticOf, loadEngine, messageOf } from '../../lab/run/open.js';
+import { ownPlugin } from '../../lab/run/plugin-code.js';
 
 /** Larger files are rejected without being read. */
 const BYTES_MAX = 64 * 2 ** 20;
@@ -78,7 +78,7 @@ export function receiveFiles({ field, onFile, onPlugin, untilOpen, notify, showE
 /**
  * Validates a file's text by opening it in a temporary lab.
  * @param {string} text
- * @param {Parameters<import('../../run/open.js').OpenLab>[1]} [stored] - given for the script of a saved run
+ * @param {Parameters<import('../../lab/run/open.js').OpenLab>[1]} [stored] - given for the script of a saved run
  * @returns {Promise<{error: string} | {isTrace: boolean, checksOwnCode: boolean}>} the error with its position, or the
  *   kind of file. `checksOwnCode`: it expects something of the user's JavaScript plug-in
  */

@@ -4,9 +4,9 @@ import { readCoreQuery } from './core-query.js';
 import { OWN, hasWork, isHome } from './runs.js';
 import { errorIn } from '../editor/check-script.js';
 import { placeOf, returnTo } from '../editor/keep-place.js';
-import { showsTrace } from '../../element/scene.js';
-import { readText } from '../../engine/text-file.js';
-import { isSavedRun } from '../../run/saved/record.js';
+import { showsTrace } from '../../lab/element/scene.js';
+import { readText } from '../../lab/engine/text-file.js';
+import { isSavedRun } from '../../lab/run/saved/record.js';
 
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'warn'> & {retract: (words: string) => void}} Page */
 

@@ -10,7 +10,7 @@ import { openGuide } from '../guides/guides.js';
 import { routeOf } from './routes.js';
 import { entryOf, setScreen } from './screens.js';
 import { openBroken } from '../library/stories.js';
-import { notFound } from '../../run/open.js';
+import { notFound } from '../../lab/run/open.js';
 
 /** @typedef {import('./routes.js').Route} Route */
 /**

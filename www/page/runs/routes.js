@@ -2,9 +2,9 @@
  * What an address opens. That never depends on what was shown before, so a click and a link from outside agree.
  */
 
-import { isGuideAddress } from '../../run/address.js';
-import { isLink } from '../../run/saved/link.js';
-import { SHORT_ID } from '../../run/saved/short-id.js';
+import { isGuideAddress } from '../../lab/run/address.js';
+import { isLink } from '../../lab/run/saved/link.js';
+import { SHORT_ID } from '../../lab/run/saved/short-id.js';
 
 /**
  * `name` is a protocol's key for `home`, '' for the first one. `guide` is a lesson, a mission or a talk. `query` is the

@@ -4,9 +4,9 @@
  */
 
 import { screenOf } from './screens.js';
-import { STAGING } from '../../element/tour/question.js';
+import { STAGING } from '../../lab/element/tour/question.js';
 
-/** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../../lab/element.js').ConsensusLab} ConsensusLab */
 
 /**
  * What the page knows about a run besides its record. It is stored with the run.
@@ -37,10 +37,10 @@ import { STAGING } from '../../element/tour/question.js';
  * @property {Run['scenario']} scenario
  * @property {boolean} isEdited
  * @property {string | null} seed - used unless the script sets one
- * @property {import('../../run/open.js').Past | null} past - a saved run to restore
+ * @property {import('../../lab/run/open.js').Past | null} past - a saved run to restore
  * @property {string} startAt - the moment to pause at, or '' to play from the start
  * @property {boolean} [isNext] - the shown run stays in view until this one has opened
- * @property {import('../../engine/plugins.js').Plugin} [plugin]
+ * @property {import('../../lab/engine/plugins.js').Plugin} [plugin]
  */
 /** @typedef {ReturnType<typeof createRuns>} Runs */
 
@@ -179,7 +179,7 @@ function isWorthKeeping(run) {
 
 /** @param {Run} run */
 function actionsOf({ element }) {
-  return /** @type {import('../../run/saved/journal.js').JournalledLab | null} */ (element.lab)?.actions() ?? [];
+  return /** @type {import('../../lab/run/saved/journal.js').JournalledLab | null} */ (element.lab)?.actions() ?? [];
 }
 
 /**
@@ -190,11 +190,12 @@ export function hasWork(run) {
   const { guide, given } = run;
   const lines = guide && 'tour' in guide ? guide.lines : null;
   const isSwitch = (/** @type {string} */ line) => run.element.lab?.parseAction(line).verb === 'rule';
-  const isOwn = (/** @type {import('../../run/saved/record.js').Action} */ action) =>
+  const isOwn = (/** @type {import('../../lab/run/saved/record.js').Action} */ action) =>
     lines === null ||
     (action.do === 'act' ? !(lines.includes(action.line) || isSwitch(action.line)) : action.do === 'strike');
   const actions = given === null ? [] : actionsOf(run).slice(given);
-  const { realTime } = /** @type {import('../../run/saved/journal.js').JournalledLab | null} */ (run.element.lab) ?? {};
+  const { realTime } =
+    /** @type {import('../../lab/run/saved/journal.js').JournalledLab | null} */ (run.element.lab) ?? {};
   const hasActed = realTime?.hasActed || run.cluster?.isChanged();
   return run.hasWork || hasActed || run.isEdited || run.draft !== null || actions.some(isOwn);
 }
@@ -222,10 +223,10 @@ function release(element) {
 
 /** @param {Run} run */
 function putAside({ element, cluster }) {
-  const stop = async (/** @type {import('../../engine/messages.js').Lab} */ lab) => {
+  const stop = async (/** @type {import('../../lab/engine/messages.js').Lab} */ lab) => {
     await element.pause();
     if (cluster?.isChanged()) cluster.leave();
-    else await /** @type {import('../../run/saved/journal.js').JournalledLab} */ (lab).realTime?.stop();
+    else await /** @type {import('../../lab/run/saved/journal.js').JournalledLab} */ (lab).realTime?.stop();
     // A few large clusters would exhaust the browser's memory for workers. Workers are respawned on demand.
     if (element.hidden && lab.frame().rows.length > NODES_KEPT_MAX) await lab.rest();
   };

@@ -5,30 +5,33 @@
  * The cards are embedded as a story, whose script the user can reword here. Any other view is embedded at its steps.
  */
 
-import { VIEWS } from '../../element/layout.js';
-import { isOffered, showsTrace } from '../../element/scene.js';
-import { diagnosticOf, messageOf } from '../../run/open.js';
-import { ownPlugin, sharedSource, sourceWords } from '../../run/plugin-code.js';
-import { readStops } from '../../run/play/stops.js';
-import { mostImportant } from '../../text/slides.js';
-import { escaped, toEmbed } from '../../text/tables.js';
+import { VIEWS } from '../../lab/element/layout.js';
+import { isOffered, showsTrace } from '../../lab/element/scene.js';
+import { diagnosticOf, messageOf } from '../../lab/run/open.js';
+import { ownPlugin, sharedSource, sourceWords } from '../../lab/run/plugin-code.js';
+import { readStops } from '../../lab/run/play/stops.js';
+import { mostImportant } from '../../lab/text/slides.js';
+import { escaped, toEmbed } from '../../lab/text/tables.js';
 import { minorMarks } from './slides.js';
 import { createStoryField } from './story-field.js';
 import { h, setAttribute, setText } from '../../viewer/dom.js';
+import { marksOf } from '../../lab/run/time/marks.js';
 
 /** @typedef {Parameters<typeof toEmbed>[0]} Embedded */
 /** @typedef {Pick<Embedded, 'frame' | 'table' | 'link'>} Figure */
 
 /**
  * @typedef {object} Offer
- * @property {import('../../engine/messages.js').Lab} lab
+ * @property {import('../../lab/engine/messages.js').Lab} lab
  * @property {string} tab - the shown view
- * @property {import('../../element/cards/table-series.js').Series | undefined} series - its tables, if it has cards
+ * @property {import('../../lab/element/cards/table-series.js').Series | undefined} series - its tables, if it has cards
  * @property {string[]} columns - the ids of those that all its cards have; empty if each has its own
+ * @property {(lab: Offer['lab'], tables: import('../../lab/element/cards/request.js').Tables) =>
+ *   Promise<import('../../viewer/cards/card.js').Card[]>} cardsIn - the author's cards, from a lab with the same run
  * @property {Omit<Embedded, keyof Figure | 'sentence'>} run
  * @property {(lab: Offer['lab'], frame: number) => Promise<Figure>} figureOf
- * @property {(element: import('../../element.js').ConsensusLab) => Promise<Offer['lab']>} recordAhead
- * @property {(element: import('../../element.js').ConsensusLab) => Promise<string>} cardsOf - as static HTML
+ * @property {(element: import('../../lab/element.js').ConsensusLab) => Promise<Offer['lab']>} recordAhead
+ * @property {(element: import('../../lab/element.js').ConsensusLab) => Promise<string>} cardsOf - as static HTML
  * @property {(text: string) => Promise<boolean>} copy
  * @property {(ending: string, blob: Blob) => void} save
  */
@@ -46,7 +49,7 @@ function menuOf(name, choices) {
 }
 
 /** The frames of the most important key moments. @param {Offer['lab']} lab */
-function keyFramesOf(lab, all = lab.marks(0)) {
+function keyFramesOf(lab, all = marksOf(lab)) {
   // Skip the node starts, which are key moments but make dull slides.
   const { frames } = lab.status();
   const first = Math.min(lab.frame({ frame: frames }).rows.length, frames);
@@ -63,13 +66,13 @@ function keyFramesOf(lab, all = lab.marks(0)) {
  * @param {Offer['lab']} lab
  */
 function startFramesOf(lab) {
-  const marks = lab.marks(0);
+  const marks = marksOf(lab);
   const frames = [lab.status().frame, lab.neighbour(-1, 'key'), ...keyFramesOf(lab, marks)];
   return Object.fromEntries(frames.map((frame) => [`Step ${frame}: ${headlineAt(lab, frame, marks)}`, `${frame}`]));
 }
 
 /** The headline that an embed shows at a frame. @param {Offer['lab']} lab @param {number} frame */
-function headlineAt(lab, frame, marks = lab.marks(0)) {
+function headlineAt(lab, frame, marks = marksOf(lab)) {
   const since = marks.findLast((mark) => mark.frame < frame)?.frame ?? 0;
   return `${lab.caption({ since, frame }).headline}.`;
 }
@@ -103,7 +106,7 @@ function lookOf({ Width, Height, View, Controls, Theme }) {
 /**
  * The chosen steps. Throws if one is not in the run.
  * @param {ReturnType<typeof fieldsOf>} fields
- * @param {import('../../engine/messages.js').Status} status
+ * @param {import('../../lab/engine/messages.js').Status} status
  */
 function stepsOf({ 'Opens at': start, 'Only these steps': chosen }, status) {
   const frames = readStops(chosen.value);
@@ -185,7 +188,7 @@ export function openMissionEmbed(link, copy) {
 
 /** An element for the run, which has yet to be given its script. @param {Offer['lab']} lab */
 function previewOf({ setup }) {
-  const preview = /** @type {import('../../element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
+  const preview = /** @type {import('../../lab/element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
   Object.assign(preview, { hidden: true, label: 'Preview', labPage: location.href, pluginCode: ownPlugin(setup) });
   if (typeof setup.core === 'string' && setup.core) preview.core = setup.core;
   // Keep the page from handling the preview's `lab-open` events.

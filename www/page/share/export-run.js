@@ -2,12 +2,13 @@
  * Collects what the *Share* menu's text files need from a lab. `text/exports.js` and `text/tables.js` have the formats.
  */
 
-import { showsTrace } from '../../element/scene.js';
-import { nextTask } from '../../engine/drive.js';
-import { toJsonLines, toMermaid, toShiViz } from '../../text/exports.js';
-import { csvLine, toCsv } from '../../text/tables.js';
+import { showsTrace } from '../../lab/element/scene.js';
+import { nextTask } from '../../lab/engine/drive.js';
+import { toJsonLines, toMermaid, toShiViz } from '../../lab/text/exports.js';
+import { csvLine, toCsv } from '../../lab/text/tables.js';
+import { marksOf } from '../../lab/run/time/marks.js';
 
-/** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** @typedef {import('../../lab/engine/messages.js').Lab} Lab */
 /** A file that covers the frames `from` to `to`. @typedef {{text: string, from: number, to: number}} Excerpt */
 
 /** The most frames and messages in a diagram. */
@@ -18,10 +19,12 @@ const LOG = { frames: 2_000, messages: 1_000 };
 const PAGE_LINES = 1_000;
 /** So many key moments are read in one task. */
 const PAGE_MOMENTS = 100;
+/** So much of a file is encoded at once. */
+const PART_CHARS = 1_000_000;
 
 /** All key moments of the shown branch. @param {Lab} lab */
 export async function keyMomentsOf(lab) {
-  /** @type {import('../../engine/messages.js').Moment[]} */
+  /** @type {import('../../lab/engine/messages.js').Moment[]} */
   const moments = [];
   const { keys } = lab.status();
   while (moments.length < keys) {
@@ -34,18 +37,25 @@ export async function keyMomentsOf(lab) {
 }
 
 /**
- * Joins a text for the table at each key moment. A trace has no times, and its first state is part of its data.
+ * A text for the table at each key moment. A trace has no times, and its first state is part of its data. With long logs
+ * the whole has hundreds of megabytes, so it is encoded in parts.
  * @param {Lab} lab
  * @param {(table: Parameters<typeof toJsonLines>[0][number]) => string} write
  */
 async function writeTables(lab, write) {
   const isTrace = showsTrace(lab);
-  const keys = lab.marks(0).slice(0, lab.status().keys);
+  const keys = marksOf(lab).slice(0, lab.status().keys);
   const frames = [...(isTrace ? [0] : []), ...keys.map(({ frame }) => frame)];
-  const texts = await lab.mapFrames(frames, ({ frame, timeMs, sentence, rows }) =>
-    write({ frame, timeMs: isTrace ? null : timeMs, sentence, rows }),
-  );
-  return texts.join('');
+  /** @type {Blob[]} */
+  const parts = [];
+  let text = '';
+  await lab.mapFrames(frames, ({ frame, timeMs, sentence, rows }) => {
+    text += write({ frame, timeMs: isTrace ? null : timeMs, sentence, rows });
+    if (text.length < PART_CHARS) return;
+    parts.push(new Blob([text]));
+    text = '';
+  });
+  return [...parts, text];
 }
 
 /** One row per node and key moment. @param {Lab} lab */
@@ -57,13 +67,13 @@ export async function csvOf(lab) {
       .map(({ name, status, cells }) => csvLine([...start, name, status, ...cells.map(({ text }) => text)]))
       .join('');
   });
-  return heads + lines;
+  return new Blob([heads, ...lines], { type: 'text/csv' });
 }
 
 /** @param {Lab} lab */
-export function jsonLinesOf(lab) {
+export async function jsonLinesOf(lab) {
   const columns = columnNamesOf(lab);
-  return writeTables(lab, (table) => toJsonLines([table], columns));
+  return new Blob(await writeTables(lab, (table) => toJsonLines([table], columns)), { type: 'text/plain' });
 }
 
 /** The columns' ids, numbered where one is taken: a protocol and its transport may share an id. @param {Lab} lab */
@@ -111,7 +121,7 @@ export function mermaidOf(lab) {
 
 /** @param {Lab} lab @param {number} from @param {number} to - inclusive */
 function storyOf(lab, from, to) {
-  /** @type {import('../../engine/messages.js').StoryLine[]} */
+  /** @type {import('../../lab/engine/messages.js').StoryLine[]} */
   const story = [];
   for (let next = from; next <= to; next += PAGE_LINES)
     story.push(...lab.story(next, Math.min(PAGE_LINES, to + 1 - next)));

@@ -2,14 +2,16 @@
  * The Share menu, loaded on first use: links, the embed dialog, cards, pictures, slides and exports.
  */
 
-import { freshColumns, noteUsedColumns, shownColumns } from '../../element/table/columns.js';
-import { clockOf, showsTrace, nameOf } from '../../element/scene.js';
-import { writeItf } from '../../engine/checker.js';
-import { captureRun } from '../../run/saved/capture.js';
-import { linkAt } from '../../run/saved/link.js';
-import { sourceWords } from '../../run/plugin-code.js';
-import { toSlides } from '../../text/slides.js';
-import { cellsOf } from '../../text/tables.js';
+import { cardsOf } from '../../lab/element/cards/deck.js';
+import { withJournal } from '../../lab/run/saved/journal.js';
+import { freshColumns, noteUsedColumns, shownColumns } from '../../lab/element/table/columns.js';
+import { clockOf, showsTrace, nameOf } from '../../lab/element/scene.js';
+import { writeItf } from '../../lab/engine/checker.js';
+import { captureRun } from '../../lab/run/saved/capture.js';
+import { linkAt } from '../../lab/run/saved/link.js';
+import { sourceWords } from '../../lab/run/plugin-code.js';
+import { toSlides } from '../../lab/text/slides.js';
+import { cellsOf } from '../../lab/text/tables.js';
 import { fetchCss } from '../../viewer/css.js';
 import { h } from '../../viewer/dom.js';
 import { cardsAt, chosenColumns, figureOfMoment, figureOfRun, sceneOf } from './cards.js';
@@ -20,10 +22,10 @@ import { fillSlides } from './slides.js';
 /** A scenario is recorded up to this frame when the user chooses among its moments. */
 const AHEAD_MAX = 300;
 
-/** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
-/** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** @typedef {import('../../lab/element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../../lab/engine/messages.js').Lab} Lab */
 /** @typedef {import('./export-run.js').Excerpt} Excerpt */
-/** @typedef {import('../../run/saved/journal.js').JournalledLab} JournalledLab */
+/** @typedef {import('../../lab/run/saved/journal.js').JournalledLab} JournalledLab */
 
 const PICTURE_MESSAGES = 80;
 /** Of a title, in a file's name. */
@@ -43,7 +45,7 @@ const NAME_CHARS_MAX = 60;
 /**
  * The columns that the table shows at any of these frames.
  * @param {Lab} lab
- * @param {import('../../engine/messages.js').Frame[]} frames
+ * @param {import('../../lab/engine/messages.js').Frame[]} frames
  */
 function columnsOf(lab, frames) {
   const shown = freshColumns();
@@ -55,8 +57,8 @@ function columnsOf(lab, frames) {
 /**
  * Converts a frame to the figure renderer's input format.
  * @param {Lab} lab
- * @param {import('../../engine/messages.js').Frame} frame
- * @param {import('../../engine/messages.js').Message[]} messages
+ * @param {import('../../lab/engine/messages.js').Frame} frame
+ * @param {import('../../lab/engine/messages.js').Message[]} messages
  */
 function snapshotOf({ setup }, frame, messages) {
   return { ...frame, columns: setup.columns, messages, story: [] };
@@ -76,9 +78,9 @@ async function momentOf(element) {
 
 /**
  * Imported on first use: tours and the checker are bundled with this file, and must not wait for the editor's module.
- * @type {typeof import('../../engine/editor.js').render}
+ * @type {typeof import('../../lab/engine/editor.js').render}
  */
-const render = async (use) => (await import('../../engine/editor.js')).render(use);
+const render = async (use) => (await import('../../lab/engine/editor.js')).render(use);
 
 /** @typedef {(element: ConsensusLab) => Promise<import('./cards.js').Figure>} Choose */
 
@@ -104,7 +106,7 @@ async function html(element, choose) {
   return render(({ cardsHtml }) => cardsHtml(figure));
 }
 
-/** @param {import('../../text/tables.js').Cells} cells */
+/** @param {import('../../lab/text/tables.js').Cells} cells */
 function toHtml(cells) {
   return render(({ tableHtml }) => tableHtml(cells));
 }
@@ -145,7 +147,7 @@ async function embed({ shown, scenario, copy }) {
   const figureOf = async (/** @type {Lab} */ from, /** @type {number} */ at) => {
     const frame = from.frame({ frame: at });
     const table = await toHtml(cellsOf(from.setup, frame, columnsOf(from, [frame])));
-    const fingerprint = /** @type {JournalledLab} */ (from).fingerprints.at(frame.branch, frame.frame);
+    const fingerprint = from.fingerprint(frame.branch, frame.frame);
     return { frame: at, table, link: address ? await link() : await linkAt(await link(), { frame: at, fingerprint }) };
   };
   const scene = await sceneOf(element);
@@ -155,6 +157,7 @@ async function embed({ shown, scenario, copy }) {
     tab,
     series: (tab === 'over-time' && series) || undefined,
     columns: chosenColumns(scene),
+    cardsIn: (own, tables) => cardsOf({ ...scene, lab: withJournal(own) }, tables, [...tables.tables.keys()]),
     run,
     figureOf,
     cardsOf: (preview) => html(preview, figureOfRun),
@@ -203,7 +206,7 @@ async function spaceTime(element, address) {
 async function slides(element, frames) {
   const lab = await element.ready;
   const cards = await cardsAt(element, frames);
-  const moments = frames.map((frame) => lab.frame({ frame, isTextOnly: true }));
+  const moments = frames.map((frame) => lab.frame({ frame }));
   const explanations = await Promise.all(moments.map(({ frame, mark }) => mark === 'failure' && lab.explain(frame)));
   const made = await render(({ cardsHtml }) =>
     cards.map(({ headline, text, ...card }, index) => ({
@@ -353,14 +356,9 @@ export function fillShare(container, page) {
     group(
       'Save the whole run',
       ...(isOurs ? [entry(`Run with all branches${source ? ' and the source' : ''}`, text('run.txt', savedRun))] : []),
-      entry('Table (CSV)', async () =>
-        save(fileName(shown(), 'csv'), new Blob([await csvOf(await shown().ready)], { type: 'text/csv' })),
-      ),
+      entry('Table (CSV)', async () => save(fileName(shown(), 'csv'), await csvOf(await shown().ready))),
       entry('Sentences', text('story.txt', sentences)),
-      entry(
-        'JSON lines',
-        text('jsonl', async ({ ready }) => jsonLinesOf(await ready)),
-      ),
+      entry('JSON lines', async () => save(fileName(shown(), 'jsonl'), await jsonLinesOf(await shown().ready))),
       ...(isOurs ? [entry('Trace for Quint and Apalache (ITF)', text('itf.json', itf))] : []),
       entry(
         isOurs ? 'Script' : 'The file that was opened',

@@ -2,9 +2,9 @@
  * The Share button and the key that presents. The share menu and the presenter are loaded on first use.
  */
 
-import { controlOf } from '../../element/input/keys.js';
+import { controlOf } from '../../lab/element/input/keys.js';
 import { placeSheet } from '../appearance.js';
-import { sourceWords } from '../../run/plugin-code.js';
+import { sourceWords } from '../../lab/run/plugin-code.js';
 
 /** A table with more columns beside the names is printed in landscape. */
 const PORTRAIT_COLUMNS_MAX = 6;

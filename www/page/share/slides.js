@@ -2,23 +2,24 @@
  * The form for choosing which moments to export as slides.
  */
 
-import { mostImportant } from '../../text/slides.js';
-import { clockOf } from '../../element/scene.js';
-import { count } from '../../text/format.js';
-import { hasNewLeader } from '../../viewer/picture/cluster.js';
+import { mostImportant } from '../../lab/text/slides.js';
+import { clockOf } from '../../lab/element/scene.js';
+import { count } from '../../lab/text/format.js';
+import { hasNewLeader } from '../../lab/run/time/leaders.js';
 import { h, setText } from '../../viewer/dom.js';
+import { marksOf } from '../../lab/run/time/marks.js';
 
 /** How many moments are listed, and how many are preselected. */
 const [OFFERED_MAX, CHOSEN_MAX] = [60, 20];
 
 /**
  * @param {HTMLElement} container
- * @param {import('../../engine/messages.js').Lab} lab
+ * @param {import('../../lab/engine/messages.js').Lab} lab
  * @param {(frames: number[]) => void} onChosen
  */
 export function fillSlides(container, lab, onChosen) {
   // Weighing a mark can take a replay.
-  const marks = mostImportant(lab.marks(0), 2 * OFFERED_MAX);
+  const marks = mostImportant(marksOf(lab), 2 * OFFERED_MAX);
   const lesser = minorMarks(lab, marks);
   const offered = mostImportant(marks, OFFERED_MAX, lesser);
   const chosen = new Set(mostImportant(offered, CHOSEN_MAX, lesser).map(({ frame }) => frame));
@@ -59,8 +60,8 @@ const LOOKED_AT_MAX = 200;
 
 /**
  * The minor marks, which only lead up to another or repeat it: votes, and nodes learning of a new leader or a commit.
- * @param {Pick<import('../../engine/messages.js').Lab, 'frame'>} lab
- * @param {import('../../engine/messages.js').Mark[]} marks
+ * @param {Pick<import('../../lab/engine/messages.js').Lab, 'frame'>} lab
+ * @param {import('../../lab/engine/messages.js').Mark[]} marks
  */
 export function minorMarks(lab, marks) {
   const votes = marks

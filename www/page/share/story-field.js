@@ -3,19 +3,20 @@
  * draft, which the dialog shows again for the same story.
  */
 
-import { crc32 } from '../../engine/crc32.js';
-import { messageOf } from '../../run/open.js';
-import { warningsOf } from '../../run/time/written-tables.js';
+import { crc32 } from '../../runtime/crc32.js';
+import { messageOf } from '../../lab/run/open.js';
+import { warningsOf } from '../../lab/run/time/written-tables.js';
 import { h, setText } from '../../viewer/dom.js';
 import { listDrafts, saveDraft } from '../storage/drafts.js';
 import { cardsSvg } from './cards.js';
 import { withLab, writeStory } from './story-script.js';
 
 /**
- * @param {Pick<import('./embed.js').Offer, 'lab' | 'series' | 'columns' | 'save'>} offer
- * @param {() => Promise<import('../../element.js').ConsensusLab>} untilPreviewed - rejects if the script is invalid
+ * @param {Pick<import('./embed.js').Offer, 'lab' | 'series' | 'columns' | 'cardsIn' | 'save'>} offer
+ * @param {() => Promise<import('../../lab/element.js').ConsensusLab>} untilPreviewed - rejects if the script is invalid
  */
-export function createStoryField({ lab, series, columns, save }, untilPreviewed) {
+export function createStoryField(offer, untilPreviewed) {
+  const { lab, save } = offer;
   const field = h('textarea', { name: 'script', rows: 10, spellcheck: 'false', disabled: true });
   const remarks = h('p', { role: 'status' });
   /** @param {string} text @param {string} ending @param {string} type @param {() => Promise<string> | string} make */
@@ -73,7 +74,7 @@ export function createStoryField({ lab, series, columns, save }, untilPreviewed)
   async function read() {
     if (note === undefined) {
       setText(remarks, 'Writing the tables …');
-      const story = await writeStory(lab, series, columns).finally(() => setText(remarks, ''));
+      const story = await writeStory(offer).finally(() => setText(remarks, ''));
       generated = story.script;
       const of = checksum();
       begin(listDrafts('story').find((draft) => draft.of === of)?.text ?? generated);

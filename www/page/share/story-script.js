@@ -5,28 +5,33 @@
  * selects the step of its table.
  */
 
-import { lineOf, linesWithout, textOf } from '../../engine/script.js';
-import { diagnosticOf, loadEngine } from '../../run/open.js';
-import { branchScript } from '../../run/saved/capture-link.js';
-import { tablesToEnd } from '../../run/time/tables.js';
-import { withDescription } from '../../text/about.js';
-import { clock, grouped } from '../../text/format.js';
+import { lineOf, linesWithout, textOf } from '../../lab/engine/script.js';
+import { diagnosticOf, loadEngine } from '../../lab/run/open.js';
+import { branchScript } from '../../lab/run/saved/capture-link.js';
+import { withDescription } from '../../lab/text/about.js';
+import { clock, grouped } from '../../lab/text/format.js';
 import { scriptTime, whenLines } from './when-lines.js';
+import { marksOf } from '../../lab/run/time/marks.js';
 
-/** @typedef {import('../../engine/messages.js').Lab} Lab */
-/** @typedef {import('../../element/cards/table-series.js').Series} Series */
-/** @typedef {import('../../element/cards/table-series.js').Table} Table */
+/** @typedef {import('../../lab/engine/messages.js').Lab} Lab */
+/** @typedef {import('../../lab/element/cards/table-series.js').Series} Series */
+/** @typedef {import('../../lab/element/cards/table-series.js').Table} Table */
+/** @typedef {Pick<import('./embed.js').Offer, 'lab' | 'series' | 'columns' | 'cardsIn'>} Source */
 /**
  * A table to write. Its `when` line is the first of `whens`.
  * @typedef {{frame: number, headline: string, text: string, columns: string[], shows: string[], whens: string[]}} Draft
  */
 
-/** A story with more tables is too long to read in a document. */
-const TABLES_MAX = 10;
+/** As many as a script can have. */
+const TABLES_MAX = 100;
+/** Of a run with more, the story has only this many, which can be read in a document. */
+const MAIN_TABLES = 10;
 /** The core looks no further for a table. */
 const FRAMES_MAX = 50_000;
-/** Finding a table blocks the page while the script plays up to it. Beyond this step, a table is named by its number. */
+/** Trying a `when` line plays the script up to its table. Beyond this step, a table is named by its number. */
 const NEAR_FRAMES_MAX = 5000;
+/** So are the remaining tables, once those trials have played so many steps. */
+const TRIED_FRAMES_MAX = 50_000;
 /** The number of an explanation's columns that its tables get, as in `render`. */
 const EXPLAINED_COLUMNS = 5;
 
@@ -49,13 +54,12 @@ export async function withLab({ setup }, script, use, { isChecked = false } = {}
 }
 
 /**
- * @param {Lab} lab
- * @param {Series | undefined} series - the tables on the screen, if it shows any
- * @param {string[]} columns - the ids of those that all of these tables have, or none
+ * @param {Source} source
  * @returns {Promise<{script: string, note: string}>} `note` says which tables are left out, if any are
  * @throws {Error} before the first step
  */
-export async function writeStory(lab, series, columns) {
+export async function writeStory(source) {
+  const { lab, series } = source;
   const status = lab.status();
   const parsed = lab.parseScript(branchScript(lab));
   const hasVerdict = lineOf(parsed, 'verdict') !== undefined;
@@ -80,8 +84,11 @@ export async function writeStory(lab, series, columns) {
     `${[head, ...drafts.map(linesOf), recording].filter(Boolean).join('\n\n')}\n`;
 
   const onScreen = series?.branch === status.branch && !series.isPending ? series : undefined;
-  const { drafts, note } = await withLab(lab, scriptOf([]), (own) => draftTables(own, onScreen, columns));
+  const { drafts, note } = await withLab(lab, scriptOf([]), (own) =>
+    draftTables({ ...source, lab: own, series: onScreen }),
+  );
   await settleWhens(lab, drafts, scriptOf);
+  await settleShows(lab, drafts, scriptOf);
   return { script: scriptOf(drafts), note };
 }
 
@@ -100,32 +107,34 @@ function linesOf({ headline, whens, columns, shows, text }) {
     .join('\n');
 }
 
-/** @param {Lab} lab - a temporary one @param {Series | undefined} series @param {string[]} shared - columns */
-async function draftTables(lab, series, shared) {
+/** @param {Source} source - with a temporary lab */
+async function draftTables({ lab, series, columns: shared, cardsIn }) {
   await lab.advance({ untilMs: lab.setup.endMs ?? 0, eventsMax: FRAMES_MAX });
   const status = lab.status();
   /** @type {Table[]} */
-  const all = series?.tables.length ? series.tables : tablesToEnd(lab, status).map((frame) => ({ frame, since: 0 }));
+  const all = series?.tables.length
+    ? series.tables
+    : lab.newTables({ isEnded: true }).frames.map((frame) => ({ frame, since: 0 }));
   const isPossible = (/** @type {Table} */ { frame }, /** @type {number} */ index) =>
     frame > (all[index - 1]?.frame ?? 0) && frame <= Math.min(status.frames, FRAMES_MAX);
   const chosen = mostImportant(lab, all.filter(isPossible));
   if (chosen.length === 0) throw new Error('Nothing has happened yet. Let the run go on first.');
   const first = shared.length > 0 ? shared : (series?.explanation?.columns.slice(0, EXPLAINED_COLUMNS) ?? []);
-  const drafts = chosen.map((table, index) => {
-    const { frame, written } = table;
-    const caption = lab.caption({ since: chosen[index - 1]?.frame ?? 0, frame });
-    const explained = table.headline
-      ? { headline: table.headline, text: `${table.text ?? ''} ${table.instead ?? ''}` }
-      : null;
-    const { headline, text } = written ?? explained ?? caption;
+  const tables = chosen.map((table, index) => ({ ...table, since: chosen[index - 1]?.frame ?? 0 }));
+  const mainCount = chosen.filter((table) => all.indexOf(table) < (series?.mainCount ?? 0)).length;
+  const cards = await cardsIn(lab, { tables, mainCount, explanation: series?.explanation });
+  const drafts = cards.map((card, index) => {
+    const table = tables[index] ?? card;
+    const { frame, headline, text, instead, health } = card;
+    const written = tables[index]?.written;
     return {
       frame,
       headline: headline || `Step ${frame}`,
-      text,
+      text: [text, instead, health && `${health.headline}. ${health.text}`].filter(Boolean).join(' '),
       // A `columns` line holds for the following tables too.
       columns: written?.columns ?? (index === 0 ? first : []),
-      shows: written || explained ? [] : showLines(caption),
-      whens: frame > NEAR_FRAMES_MAX ? [`at frame ${frame}`] : whenLines(lab, table, caption.columns),
+      shows: showLines(card),
+      whens: frame > NEAR_FRAMES_MAX ? [`at frame ${frame}`] : whenLines(lab, table, lab.caption(table).columns),
     };
   });
   const isCut = status.frames >= FRAMES_MAX && status.endMs < (lab.setup.endMs ?? 0);
@@ -138,9 +147,10 @@ async function draftTables(lab, series, shared) {
   return { drafts, note: notes.filter(Boolean).join(' ') };
 }
 
-/** The arrows of a card, as the arguments of `show` lines. @param {import('../../engine/messages.js').Caption} caption */
-function showLines({ messages }) {
-  return [...new Set(messages.map(([{ kind, from, to }]) => `${kind} ${from} -> ${to}`))];
+/** The arrows of a card, as the arguments of `show` lines. @param {import('../../viewer/cards/card.js').Card} card */
+function showLines({ messages, arrows }) {
+  const drawn = arrows.flatMap(({ message }) => messages[message] ?? []);
+  return [...new Set(drawn.map(({ kind, from, to }) => `${kind} ${from} -> ${to}`))];
 }
 
 /**
@@ -151,7 +161,7 @@ function showLines({ messages }) {
  */
 function mostImportant(lab, tables) {
   if (tables.length <= TABLES_MAX) return tables;
-  const marks = new Map(lab.marks(0).map(({ frame, kind }) => [frame, kind]));
+  const marks = new Map(marksOf(lab).map(({ frame, kind }) => [frame, kind]));
   const ranked = tables.map((table, index) => {
     const mark = marks.get(table.frame);
     const hasNewHealth = (lab.health(table.frame)?.sinceFrame ?? 0) > (tables[index - 1]?.frame ?? 0);
@@ -164,31 +174,61 @@ function mostImportant(lab, tables) {
     ];
     return { table, rank: reasons.findIndex(Boolean) };
   });
-  const kept = ranked.sort((one, other) => one.rank - other.rank).slice(0, TABLES_MAX);
+  const kept = ranked.sort((one, other) => one.rank - other.rank).slice(0, MAIN_TABLES);
   return kept.map(({ table }) => table).sort((one, other) => one.frame - other.frame);
 }
 
 /**
- * Drops each table's candidates up to the first with which the core selects its step, and has no doubt about it. Then
- * drops its arrows if the core refuses one, as it does a message that had arrived before the previous table.
+ * A script's own tables, or the core's reason to refuse them.
+ * @param {Lab} lab
+ * @param {string} script
+ */
+function tryTables(lab, script) {
+  return withLab(lab, script, (own) => own.writtenTables()).catch((error) => {
+    const refusal = diagnosticOf(error);
+    if (!refusal) throw error;
+    return refusal;
+  });
+}
+
+/**
+ * Drops each table's candidates up to the first with which the core selects its step, and has no doubt about it.
  * @param {Lab} lab
  * @param {Draft[]} drafts
  * @param {(drafts: Draft[]) => string} scriptOf
  */
 async function settleWhens(lab, drafts, scriptOf) {
-  for (const [index, draft] of drafts.entries()) {
-    const { frame, whens, shows } = draft;
-    const selects = () =>
-      withLab(lab, scriptOf(drafts.slice(0, index + 1)), (own) => {
-        const table = own.writtenTables()[index];
-        return table?.frame === frame && table.warnings.length === 0;
-      }).catch((error) => {
-        if (diagnosticOf(error)) return false;
-        throw error;
-      });
-    draft.shows = [];
-    while (whens.length > 1 && !(await selects())) whens.shift();
-    draft.shows = shows;
-    if (shows.length > 0 && !(await selects())) draft.shows = [];
+  const bare = drafts.map((draft) => ({ ...draft, shows: [] }));
+  let played = 0;
+  for (const [index, { frame, whens }] of bare.entries()) {
+    const selects = async () => {
+      played += frame;
+      const tables = await tryTables(lab, scriptOf(bare.slice(0, index + 1)));
+      return Array.isArray(tables) && tables[index]?.frame === frame && tables[index].warnings.length === 0;
+    };
+    // The copy has the same list.
+    while (whens.length > 1 && (played > TRIED_FRAMES_MAX || !(await selects()))) whens.shift();
+  }
+}
+
+/**
+ * Drops each arrow that the core refuses, as it does a message that had arrived before the previous table.
+ * @param {Lab} lab
+ * @param {Draft[]} drafts
+ * @param {(drafts: Draft[]) => string} scriptOf
+ */
+async function settleShows(lab, drafts, scriptOf) {
+  for (;;) {
+    const script = scriptOf(drafts);
+    const refusal = await tryTables(lab, script);
+    if (Array.isArray(refusal)) return;
+    const lines = lab.parseScript(script).lines.slice(0, refusal.line ?? 0);
+    const start = lines.findLastIndex(({ keyword }) => keyword === 'table');
+    const count = (/** @type {string} */ word, from = 0) =>
+      lines.slice(from).filter(({ keyword }) => keyword === word).length;
+    const draft = lines.at(-1)?.keyword === 'show' ? drafts[count('table') - 1] : undefined;
+    // The dialog reports any other error at its line.
+    if (!draft) return;
+    draft.shows.splice(count('show', start) - 1, 1);
   }
 }

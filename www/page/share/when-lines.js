@@ -2,8 +2,8 @@
  * Proposes `when` lines for a step of a run. They are only candidates: the core says which step each one selects.
  */
 
-/** @typedef {import('../../engine/messages.js').Lab} Lab */
-/** @typedef {import('../../engine/messages.js').Frame} Frame */
+/** @typedef {import('../../lab/engine/messages.js').Lab} Lab */
+/** @typedef {import('../../lab/engine/messages.js').Frame} Frame */
 
 /** A longer value is not quoted whole. */
 const VALUE_CHARS_MAX = 40;
@@ -21,7 +21,7 @@ export const scriptTime = (timeMs) => `${Math.ceil(timeMs) / 1000}s`;
  * @param {string[]} columns - the ids of the columns that its table is about
  */
 export function whenLines(lab, { frame: at, timeMs = 0 }, columns) {
-  const frame = lab.frame({ frame: at, since: at - 1, isTextOnly: true });
+  const frame = lab.frame({ frame: at, since: at - 1 });
   const mark = frame.mark ? [`mark ${frame.mark}`] : [];
   const lines = [
     ...(timeMs > frame.timeMs ? [`at ${scriptTime(timeMs)}`] : []),

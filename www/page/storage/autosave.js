@@ -9,11 +9,11 @@ import { hasWork, isHome } from '../runs/runs.js';
 import * as store from './store.js';
 import { createStoredNotice } from './stored-notice.js';
 import { SHOWN, cannotContinue, createStoredRuns } from './stored-runs.js';
-import { showsTrace } from '../../element/scene.js';
+import { showsTrace } from '../../lab/element/scene.js';
 
 /** @typedef {import('../runs/runs.js').Run} Run */
 /** @typedef {import('./store.js').Entry} Entry */
-/** @typedef {import('../../run/open.js').Past} Past */
+/** @typedef {import('../../lab/run/open.js').Past} Past */
 
 /**
  * @typedef {object} Options

@@ -3,9 +3,9 @@
  * so that a reload returns to it.
  */
 
-import { BrokenCoreError } from '../../engine/engine-error.js';
-import { captureRun } from '../../run/saved/capture.js';
-import { ownPlugin } from '../../run/plugin-code.js';
+import { BrokenCoreError } from '../../lab/engine/engine-error.js';
+import { captureRun } from '../../lab/run/saved/capture.js';
+import { ownPlugin } from '../../lab/run/plugin-code.js';
 import { aboutOf, hasWork, isHome } from '../runs/runs.js';
 import { claimKey } from './stored-runs.js';
 
@@ -67,7 +67,7 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
   /** @param {Run} run @param {boolean} isCurrent */
   function capture(run, isCurrent) {
     const { element, address } = run;
-    const lab = /** @type {import('../../run/saved/journal.js').JournalledLab | null} */ (element.lab);
+    const lab = /** @type {import('../../lab/run/saved/journal.js').JournalledLab | null} */ (element.lab);
     if (!lab) return;
     run.hasWork = hasWork(run);
     // A stranger's code must not run unasked on the next visit.

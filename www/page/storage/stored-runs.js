@@ -6,13 +6,13 @@
  * other tabs leave those runs out of their lists.
  */
 
-import { isLink } from '../../run/saved/link.js';
-import { readRecord } from '../../run/saved/record.js';
+import { isLink } from '../../lab/run/saved/link.js';
+import { readRecord } from '../../lab/run/saved/record.js';
 import * as store from './store.js';
 
 /** @typedef {import('./store.js').Entry} Entry */
 /** @typedef {{key: string, release: () => void}} Claim */
-/** @typedef {{key: string, entry: Entry, record: import('../../run/saved/record.js').Record}} StoredRun */
+/** @typedef {{key: string, entry: Entry, record: import('../../lab/run/saved/record.js').Record}} StoredRun */
 
 /** The sessionStorage key of the run that this tab showed when it closed; empty if that was not stored. */
 export const SHOWN = 'consensus-lab.shown';
@@ -95,7 +95,7 @@ export function createStoredRuns({ write, isOpen, onChange }) {
   };
 }
 
-/** @type {WeakMap<Entry, import('../../run/saved/record.js').Reading>} */
+/** @type {WeakMap<Entry, import('../../lab/run/saved/record.js').Reading>} */
 const readings = new WeakMap();
 
 /** @param {Entry} entry */

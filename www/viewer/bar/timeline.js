@@ -1,20 +1,15 @@
 /**
- * The time line: a slider with pins for tables or key moments, a band for each outage, and a fork for each other branch.
+ * The time line: a slider with pins for tables or key moments, and a band for each outage.
  * A fault or a violation that has no room for a pin gets a stroke, so none is ever left out.
  */
 
-import { button, h, icon, keep, onPress, once, setAttribute, show } from '../dom.js';
+import { h, once, setAttribute } from '../dom.js';
 import { placePins } from '../parts/pins.js';
 
 /** @typedef {import('../shapes.js').Mark} Mark */
 /** @typedef {import('../dom.js').Send} Send */
 /** @typedef {{frame: number, timeMs: number}} Moment */
 /** @typedef {Moment & Pick<Mark, 'kind' | 'words'> & {label?: string, number?: number}} Pin */
-/**
- * `fork`: where the branch diverges from the shown one.
- * @typedef {{id: number, name: string, isRoot: boolean, status: 'open' | 'holds' | 'broken', fork: Moment,
- *   end: Moment}} Lane
- */
 
 /**
  * @typedef {object} TimelineData
@@ -29,9 +24,6 @@ import { placePins } from '../parts/pins.js';
  * @property {Moment[]} hits - search results or slides
  * @property {Record<Mark['kind'], {word: string, weight: number}>} looks
  * @property {number} width - the rail's width, in px
- * @property {Lane[]} branches
- * @property {number} branch - the current branch
- * @property {boolean} isInteractive
  */
 
 /** A mark that a click can go to, at `x` px. @typedef {{x: number, mark: Pin}} Target */
@@ -57,9 +49,9 @@ export function renderTimeline(host, data, send) {
   if (!host.firstChild) build(host, send);
   const memory = Object.assign(memories.get(host) ?? { pins: [] }, { data });
   memories.set(host, memory);
-  const [rail, lanes] = /** @type {HTMLElement[]} */ ([...host.children]);
+  const rail = host.firstElementChild;
   const [, marks, slider] = /** @type {HTMLInputElement[]} */ ([...(rail?.children ?? [])]);
-  if (!lanes || !marks || !slider) return;
+  if (!marks || !slider) return;
   const value = String(Math.round((data.now ? data.place(data.now) : 1) * POSITIONS));
   if (slider.value !== value) slider.value = value;
   setAttribute(slider, 'aria-valuetext', data.words);
@@ -73,7 +65,6 @@ export function renderTimeline(host, data, send) {
     part.classList.toggle('now', frame === data.now?.frame);
     part.classList.toggle('in-view', frame >= first && frame <= last);
   }
-  drawLanes(lanes, data, send);
 }
 
 /**
@@ -104,14 +95,11 @@ function build(host, send) {
   slider.addEventListener('input', () => seek(false));
   slider.addEventListener('change', () => seek(true));
   const layer = (/** @type {string} */ name) => h('div', { class: name, 'aria-hidden': true });
-  host.replaceChildren(
-    h('div', { class: 'rail' }, layer('track'), layer('marks'), slider),
-    h('div', { class: 'lanes', role: 'group', 'aria-label': 'Branches' }),
-  );
+  host.replaceChildren(h('div', { class: 'rail' }, layer('track'), layer('marks'), slider));
 }
 
 /** @param {string} name @param {number} from @param {number} to */
-function stretch(name, from, to) {
+export function stretch(name, from, to) {
   const element = h('i', { class: name });
   Object.assign(element.style, { left: percent(from), width: percent(to - from) });
   return element;
@@ -165,93 +153,9 @@ function drawMarks(host, data) {
     host.append(pin);
     if (!box) continue;
     const text = h('span', { class: 'tick', 'data-kind': mark.kind, 'data-frame': mark.frame, text: label });
-    Object.assign(text.style, { left: `${box.left}px`, width: `${box.width}px` });
+    // It moves with its pin, since the rail can change its width before it is drawn again.
+    Object.assign(text.style, { left: `calc(${pin.style.left} + ${box.left - x}px)`, width: `${box.width}px` });
     host.append(text);
   }
   return [...pins, ...troubles];
-}
-
-/** @param {HTMLElement} host @param {TimelineData} data @param {Send} send */
-function drawLanes(host, data, send) {
-  const isShown = data.branches.length > 1;
-  show(host, isShown);
-  host.parentElement?.classList.toggle('has-lanes', isShown);
-  if (!isShown) return;
-  keep(
-    host,
-    data.branches,
-    ({ id }) => id,
-    () =>
-      h(
-        'div',
-        { class: 'lane' },
-        h('button', { type: 'button', class: 'lane-name' }),
-        h('span', { class: 'lane-actions' }),
-        h('span', { class: 'lane-track', 'aria-hidden': true }, h('i')),
-      ),
-    (lane, branch) => drawLane(lane, branch, data, send),
-  );
-}
-
-/** @param {HTMLElement} lane @param {Lane} branch @param {TimelineData} data @param {Send} send */
-function drawLane(lane, branch, data, send) {
-  const [name, actions, track] = /** @type {HTMLElement[]} */ ([...lane.children]);
-  if (!name || !track || !actions) return;
-  const { id, status } = branch;
-  const isCurrent = id === data.branch;
-  lane.classList.toggle('is-shown', isCurrent);
-  once(name, `${branch.name}${status}`, () => {
-    name.replaceChildren(
-      icon(status === 'broken' ? 'cross' : status === 'holds' ? 'tick' : 'branch'),
-      h('span', { text: branch.name }),
-      h('span', { class: 'visually-hidden', text: { open: '', holds: ', passes', broken: ', fails' }[status] }),
-    );
-    name.title = `Show the branch “${branch.name}”`;
-  });
-  setAttribute(name, 'aria-pressed', String(isCurrent));
-  onPress(name, send, { do: 'seek', branch: id, frame: branch.end.frame, isEnd: true });
-  const from = data.place(branch.fork);
-  const to = Math.max(from, data.place(branch.end));
-  once(track, `${from}.${to}.${status}`, () => track.replaceChildren(stretch(`status-${status}`, from, to)));
-  once(actions, `${data.isInteractive}${data.branch}${branch.name}`, () => {
-    actions.replaceChildren(...(data.isInteractive ? actionsOf(branch, data.branch, send) : []));
-  });
-}
-
-/** @param {Lane} branch @param {number} shown @param {Send} send */
-function actionsOf({ id, name, isRoot }, shown, send) {
-  const look = (/** @type {string} */ title) => ({ type: 'button', 'aria-label': title, title });
-  if (id === shown) {
-    const start = h('button', look(`Rename “${name}”`), icon('pen'));
-    start.addEventListener('click', () => rename(start, id, name, send));
-    return [start];
-  }
-  const compare = look(`Compare “${name}” with the shown branch`);
-  return [
-    button(send, { do: 'compare', a: id, b: shown }, { ...compare, class: 'to-compare' }, icon('differs')),
-    ...(isRoot
-      ? []
-      : [button(send, { do: 'remove-branch', branch: id, isGone: true }, look(`Delete “${name}”`), icon('bin'))]),
-  ];
-}
-
-/** Replaces the button by a field for the new name, until Enter or Escape. */
-function rename(
-  /** @type {HTMLElement} */ start,
-  /** @type {number} */ branch,
-  /** @type {string} */ value,
-  /** @type {Send} */ send,
-) {
-  const field = h('input', { type: 'text', value, maxlength: 60, 'aria-label': 'Name of the branch' });
-  field.addEventListener('keydown', (event) => {
-    if (event.key !== 'Enter' && event.key !== 'Escape') return;
-    event.stopPropagation();
-    event.preventDefault();
-    const name = field.value.trim();
-    field.replaceWith(start);
-    start.focus();
-    if (event.key === 'Enter' && name !== '') send({ do: 'rename', branch, name });
-  });
-  start.replaceWith(field);
-  field.select();
 }

@@ -7,9 +7,9 @@ import { prose } from '../parts/prose.js';
 
 /**
  * @typedef {object} CaptionData
- * @property {import('../shapes.js').Caption} caption
+ * @property {Pick<import('../shapes.js').Card, 'headline' | 'text' | 'events'>} caption
  * @property {readonly string[]} names - the node names
- * @property {string} [since] - the line above the text; by default it names the time of the previous table
+ * @property {string} [since] - the line above the text
  * @property {boolean} [isTitled] - the headline is a heading of its own instead of the first sentence
  * @property {boolean} [hasEvents] - the reader can open the list of all events
  */
@@ -18,19 +18,19 @@ import { prose } from '../parts/prose.js';
  * @param {HTMLElement} host
  * @param {CaptionData} data
  */
-export function renderCaption(host, { caption, names, since = sinceOf(caption), isTitled = false, hasEvents = false }) {
+export function renderCaption(host, { caption, names, since = '', isTitled = false, hasEvents = false }) {
   const { headline, text } = caption;
   const events = hasEvents ? caption.events : [];
   once(host, `${since}\n${headline}\n${text}\n${events}`, () => {
     if (!host.firstChild) {
       host.classList.add('caption');
       host.append(
-        h('div', { class: 'label' }),
+        since && h('div', { class: 'label' }),
         isTitled ? h('h3', { class: 'sentence' }) : '',
         h('p', { part: 'text' }),
       );
     }
-    setText(/** @type {Element} */ (host.firstChild), since);
+    if (since) setText(/** @type {Element} */ (host.firstChild), since);
     host.querySelector('h3')?.replaceChildren(...prose(headline, names));
     const first = isTitled
       ? []
@@ -60,10 +60,4 @@ function eventsButton(events, names) {
     list.showPopover();
   });
   return opener;
-}
-
-/** @param {import('../shapes.js').Caption} caption */
-function sinceOf({ sinceMs, steps }) {
-  if (steps === 0) return 'At the start';
-  return steps === 1 ? 'Since the previous step' : `Since the previous table, at ${(sinceMs / 1000).toFixed(2)}\u00a0s`;
 }

@@ -1,5 +1,7 @@
 /** Where a card is narrower than its table, as on a phone, this scrolls to the column that the card is about. */
 
+import { boxOf } from '../parts/box.js';
+
 /** The width that each table had when it was last scrolled. From then on the reader scrolls it. @type {WeakMap<Element, number>} */
 const revealedAt = new WeakMap();
 
@@ -15,6 +17,6 @@ export function revealKeyColumn(host) {
   revealedAt.set(host, clientWidth);
   const failed = host.querySelectorAll('td.failed');
   const cells = [...(failed.length > 0 ? failed : host.querySelectorAll('td.changed'))];
-  const right = Math.max(...cells.map((cell) => cell.getBoundingClientRect().right));
-  host.scrollLeft += Math.max(0, Math.ceil(right - host.getBoundingClientRect().right));
+  const right = Math.max(...cells.map((cell) => boxOf(cell).right));
+  host.scrollLeft += Math.max(0, Math.ceil(right - boxOf(host).right));
 }

@@ -6,16 +6,11 @@
 import { moveMessages, renderCluster } from '../picture/cluster.js';
 import { h, once, setAttribute, setText } from '../dom.js';
 import { prose } from '../parts/prose.js';
-import { renderTable } from '../table/parts-table.js';
+import { renderTable } from '../table/parts.js';
 import { renderRequestLine } from './request-line.js';
 
-/**
- * @typedef {object} LiveData
- * @property {import('../picture/cluster.js').ClusterData} picture
- * @property {import('../table/state.js').StateData} table
- * @property {import('../shapes.js').Health | null | undefined} health
- * @property {import('../shapes.js').ShownRequests | null | undefined} requests
- */
+/** @import { Message } from '../shapes.js' */
+/** @typedef {Pick<import('../table/table.js').TableData, 'card' | 'parts'> & {isInteractive: boolean}} LiveData */
 /**
  * @typedef {object} Clock
  * @property {number} nowMs
@@ -56,8 +51,8 @@ export function renderLiveCard(host, data, clock, send) {
   cards.set(host, card);
   if (isNew) {
     card.pictured = -1;
-    renderTable(card.table, data.table, send);
-    renderRequestLine(card.requests, data.requests);
+    renderTable(card.table, { ...data, caption: 'Now', isChanging: true }, send);
+    renderRequestLine(card.requests, data.card.requests);
     drawWords(card);
   }
   move(card);
@@ -83,8 +78,9 @@ function build(host) {
 }
 
 /** @param {Card} card */
-function drawWords({ container, caption, data: { health, table } }) {
-  const names = table.frame.rows.map(({ name }) => name);
+function drawWords({ container, caption, data }) {
+  const { health, rows } = data.card;
+  const names = rows.map(({ name }) => name);
   setAttribute(container, 'data-health', health?.status);
   once(caption, `${health?.headline} ${health?.text}`, () => {
     caption.replaceChildren();
@@ -95,14 +91,16 @@ function drawWords({ container, caption, data: { health, table } }) {
 /** Draws what depends on the time, and does so again for as long as the cluster runs in view. @param {Card} card */
 function move(card) {
   const { data, clock } = card;
-  const { frame } = data.table;
+  const { timeMs, arrows: all, messages } = data.card;
   const at = performance.now();
-  const nowMs = Math.max(frame.timeMs, clock.nowMs + (clock.isRunning ? clock.rate * (at - card.renderedAt) : 0));
-  const atMs = clock.isStill ? frame.timeMs : nowMs;
-  const messages = data.picture.messages.filter((message) => isInPicture(message, nowMs));
-  if (messages.length !== card.pictured) renderCluster(card.picture, { ...data.picture, messages, atMs }, card.send);
+  const nowMs = Math.max(timeMs, clock.nowMs + (clock.isRunning ? clock.rate * (at - card.renderedAt) : 0));
+  const atMs = clock.isStill ? timeMs : nowMs;
+  const messageOf = (/** @type {{message: number}} */ { message }) => /** @type {Message} */ (messages[message]);
+  const arrows = all.filter((arrow) => isInPicture(messageOf(arrow), nowMs));
+  if (arrows.length !== card.pictured)
+    renderCluster(card.picture, { ...data, card: { ...data.card, arrows }, atMs, isLive: true }, card.send);
   else if (!clock.isStill) moveMessages(card.picture, atMs);
-  card.pictured = messages.length;
+  card.pictured = arrows.length;
   if (at - card.countedAt >= COUNT_MS) {
     card.countedAt = at;
     drawHead(card, nowMs);
@@ -114,24 +112,25 @@ function move(card) {
     if (card.container.checkVisibility()) move(card);
   };
   // A hidden tab has no animation frames.
-  setTimeout(() => requestAnimationFrame(next), clock.isStill ? COUNT_MS : pauseMs(messages));
+  setTimeout(() => requestAnimationFrame(next), clock.isStill ? COUNT_MS : pauseMs(arrows.map(messageOf)));
 }
 
-/** The time until the next drawing. @param {import('../shapes.js').Message[]} messages */
+/** The time until the next drawing. @param {Message[]} messages */
 function pauseMs(messages) {
   const flying = messages.filter(({ fate }) => fate === 'in flight');
   if (flying.length === 0) return COUNT_MS;
   return flying.every(({ shape }) => shape === 'heartbeat') ? HEARTBEAT_FLIGHT_MS : FLIGHT_MS;
 }
 
-/** @param {import('../shapes.js').Message} message @param {number} nowMs */
+/** @param {Message} message @param {number} nowMs */
 function isInPicture({ fate, sentMs, dueMs }, nowMs) {
   if (fate === 'lost') return nowMs - sentMs < LOST_MS;
   return fate !== 'in flight' || dueMs === null || nowMs - dueMs < OVERDUE_MS;
 }
 
 /** @param {Card} card @param {number} nowMs */
-function drawHead({ title, time, status, clock, data: { health } }, nowMs) {
+function drawHead({ title, time, status, clock, data }, nowMs) {
+  const { health } = data.card;
   const seconds = (/** @type {number} */ ms) => {
     const minutes = Math.floor(ms / 60_000);
     const rest = Math.floor((ms % 60_000) / 100) / 10;

@@ -21,11 +21,11 @@ export function renderPrintout(list, data) {
     if (!card) continue;
     const element = list.appendChild(h('li'));
     const drawTable = paintCard(element, card, data, () => {});
-    const rows = chooseRows([card.frame], ROWS_MAX, {});
+    const rows = chooseRows([card], ROWS_MAX, {});
     drawTable(rows);
     const more = /** @type {HTMLElement} */ (element.querySelector('.more-rows'));
-    setText(more, `${rows.length} of ${card.frame.rows.length} nodes`);
-    show(more, rows.length < card.frame.rows.length);
+    setText(more, `${rows.length} of ${card.rows.length} nodes`);
+    show(more, rows.length < card.rows.length);
   }
   // Paper does not scroll, so the cards widen for their columns.
   const tables = [...list.querySelectorAll('.moment-table')];

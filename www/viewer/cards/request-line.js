@@ -35,8 +35,12 @@ export function renderRequestLine(host, requests) {
       let count = omitted;
       for (const { element } of items) element.hidden = false;
       more.textContent = count > 0 ? `+${count}` : '';
-      for (const { element } of spare) {
-        if (list.scrollWidth <= list.clientWidth) break;
+      // Each look at the list after a change is a layout, so those that cannot fit go without one.
+      const widths = spare.map(({ element }) => element.offsetWidth);
+      let excess = widths.reduce((sum, width) => sum + width, -list.clientWidth);
+      for (const [index, { element }] of spare.entries()) {
+        if (excess <= 0 && list.scrollWidth <= list.clientWidth) break;
+        excess -= widths[index] ?? 0;
         element.hidden = true;
         count += 1;
         more.textContent = `+${count}`;

@@ -8,6 +8,7 @@
  * The strip of a running cluster ends in a live card. It is pinned beside the tables if one of them fits there too.
  */
 
+import { boxOf } from '../parts/box.js';
 import { paintCard } from './card.js';
 import { revealKeyColumn } from './key-column.js';
 import { setTabStops } from './tab-stops.js';
@@ -17,7 +18,7 @@ import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
 
 /** @typedef {import('../dom.js').Send} Send */
 /** @typedef {import('./card.js').CardLook} CardLook */
-/** A card that has been painted. @typedef {{index: number, frame: import('../shapes.js').Frame, hasTree: boolean, drawTable: ReturnType<typeof paintCard>}} Painted */
+/** A card that has been painted. @typedef {{index: number, card: import('./card.js').Card, hasTree: boolean, drawTable: ReturnType<typeof paintCard>}} Painted */
 /** What any card is built from. @typedef {CardLook & Pick<OverTimeData, 'tables' | 'cardAt'>} CardsData */
 
 /** `first` and `last` are indices of tables. @typedef {{first: number, last: number, isAtStart: boolean, isAtEnd: boolean}} InView */
@@ -30,11 +31,10 @@ import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
  * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
  * @property {boolean} isSelected - false while the run is paused between two tables, or is at its live card
  * @property {boolean} isWaiting - tables will come without the reader's help
- * @property {boolean} isLive - a real-time cluster is being followed, so cards are built in several short tasks
+ * @property {boolean} isGradual - cards are built in several short tasks, as for a real-time cluster or a long run
  * @property {boolean} isAtLiveCard - the strip follows new tables for as long as it is scrolled to its end
  * @property {string} edition - changes whenever a table of the same frame would look different
  * @property {boolean} hasOwnColumns - the reader or the author has chosen columns, and the cards widen for them
- * @property {boolean} isWritten - an author has written the tables, whose texts rely on their pictures
  * @property {((host: HTMLElement) => void) | null} drawLiveCard
  * @property {{card: number, live: number} | null} leastEm - replaces the usual least widths of the cards
  * @property {number | undefined} [opensAt] - the index of the first card in view, if the strip does not open at the selected one
@@ -140,7 +140,7 @@ export function renderOverTime(host, data, send) {
   if (hasMoved && !data.isAtLiveCard) strip.opensAt = undefined;
   Object.assign(strip, { data, send });
   // Most steps of a running cluster change no table, and then nothing is measured or drawn.
-  const drawn = JSON.stringify({ ...data, setup: null });
+  const drawn = JSON.stringify(data);
   if (drawn !== strip.drawn || strip.width === 0) {
     strip.drawn = drawn;
     draw(strip);
@@ -240,7 +240,7 @@ function build(host) {
 
 /** Measures the card geometry. @param {Strip} strip */
 function measure(strip) {
-  const { width: pitch } = strip.ruler.getBoundingClientRect();
+  const { width: pitch } = boxOf(strip.ruler);
   const { clientWidth } = strip.scroller;
   strip.clientWidth = clientWidth;
   const width = strip.beside > 0 ? Math.min(clientWidth, strip.beside * pitch + strip.ruler.offsetLeft) : clientWidth;
@@ -339,7 +339,7 @@ function reveal(strip) {
  * @param {Strip} strip
  * @param {number} [parts] - how many cards and tables may be built now; each further one gets a task of its own
  */
-function drawCards(strip, parts = strip.data.isLive ? 0 : Infinity) {
+function drawCards(strip, parts = strip.data.isGradual ? 0 : Infinity) {
   let built = 0;
   const mayBuild = () => {
     built += 1;
@@ -397,22 +397,22 @@ function drawTables(strip, first, last, mayBuild) {
   const all = cardsOf(strip);
   const inView = all.filter(({ index }) => index >= first && index <= last);
   inView.sort((one, other) => Math.abs(one.index - current) - Math.abs(other.index - current));
-  const total = Math.max(0, ...inView.map(({ frame }) => frame.rows.length));
-  const frames = inView.map(({ frame }) => frame);
-  const needed = inView.some(({ hasTree }) => hasTree) ? 0 : neededNodes(frames, named).length;
+  const total = Math.max(0, ...inView.map(({ card }) => card.rows.length));
+  const shown = inView.map(({ card }) => card);
+  const needed = inView.some(({ hasTree }) => hasTree) ? 0 : neededNodes(shown, named).length;
   const room = Math.max(strip.rowsMax, Math.min(ROWS_MAX, needed));
   // The button would take the place of a single hidden row.
   const isFoldable = total > Math.max(room, ROWS_MIN) + 1;
   const most = isFoldable && !strip.hasAllRows ? room : Infinity;
-  strip.rows = chooseRows(frames, most, { named, before: strip.rows });
-  for (const { element, frame, drawTable } of all) {
+  strip.rows = chooseRows(shown, most, { named, before: strip.rows });
+  for (const { element, card, drawTable } of all) {
     const more = /** @type {HTMLElement} */ (element.querySelector('.more-rows'));
     const rows = `${isFoldable} ${strip.rows}`;
     if (more.dataset['rows'] === rows || !mayBuild()) continue;
     more.dataset['rows'] = rows;
     element.removeAttribute('aria-busy');
     drawTable(strip.rows);
-    const hidden = frame.rows.filter(({ name }) => !strip.rows.includes(name));
+    const hidden = card.rows.filter(({ name }) => !strip.rows.includes(name));
     const failed = hidden.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)).length;
     const words = `${hidden.length} more ${hidden.length === 1 ? 'node' : 'nodes'}`;
     show(more, isFoldable && (strip.hasAllRows || hidden.length > 0));
@@ -427,7 +427,7 @@ function onChange(strip, changes) {
   const changed = [...parts].filter((part) => !part.closest('.moment-picture'));
   for (const part of changed) rowHeights.delete(part.closest('.moment') ?? part);
   if (changed.length === 0) return;
-  if (strip.data.isLive) setTimeout(() => fit(strip));
+  if (strip.data.isGradual) setTimeout(() => fit(strip));
   else fit(strip);
 }
 
@@ -440,7 +440,7 @@ function alignRows(all) {
   for (const card of fresh)
     rowHeights.set(
       card,
-      rowsOf(card).map((row) => row.getBoundingClientRect().height),
+      rowsOf(card).map((row) => boxOf(row).height),
     );
   /** @type {number[]} */
   const heights = [];
@@ -462,7 +462,7 @@ function fit(strip) {
   const tables = [...track.querySelectorAll('table')];
   if (scroller.clientWidth === 0) return;
   const excess = Math.max(0, ...tables.map((table) => table.offsetWidth - (table.parentElement?.clientWidth ?? 0)));
-  const width = track.firstElementChild?.getBoundingClientRect().width ?? 0;
+  const width = track.firstElementChild ? boxOf(track.firstElementChild).width : 0;
   const heights = alignRows([...track.children]);
   if (excess > 1 && strip.data.hasOwnColumns && !strip.data.drawLiveCard)
     host.style.setProperty('--needed', `${width + excess + 6}px`);
@@ -483,7 +483,7 @@ function fit(strip) {
 
 /** By how many pixels the lab is higher than its frame. @param {Element} lab */
 function growthOf(lab) {
-  return lab.getBoundingClientRect().height - Number.parseFloat(getComputedStyle(lab).minHeight);
+  return boxOf(lab).height - Number.parseFloat(getComputedStyle(lab).minHeight);
 }
 
 /**
@@ -574,7 +574,7 @@ function addCard(element, index, strip) {
   const card = strip.data.cardAt(index);
   if (!card) return;
   const drawTable = paintCard(element, card, strip.data, strip.send);
-  cards.set(element, { index, frame: card.frame, hasTree: element.classList.contains('has-tree'), drawTable });
+  cards.set(element, { index, card, hasTree: element.classList.contains('has-tree'), drawTable });
   const toggleRows = () => drawCards(Object.assign(strip, { hasAllRows: !strip.hasAllRows }));
   element.querySelector('.more-rows')?.addEventListener('click', toggleRows);
 }

@@ -4,6 +4,8 @@
 
 import { h } from '../dom.js';
 
+/** With more nodes than this, sets and tallies show counts instead of one slot per node. */
+export const SLOTS_MAX = 7;
 /** A chip has room for this many characters. */
 const LABEL_MAX = 3;
 

@@ -8,6 +8,7 @@ import { termClass } from './chip.js';
 
 const TOKEN = /(“[^”]*”|\bterm \d+\b|[\p{L}\p{N}_][\p{L}\p{N}_=#+-]*)/u;
 const SHORT_NAME_MAX = 2;
+const RIGHT_TO_LEFT = /[\u0590-\u08ff]/;
 /** After "a" or "A", these show that it is a node and not the article: punctuation, a function word or a verb. */
 const AFTER_NAME = new RegExp(
   '^(?:$|[^ ]| (?:and|or|to|at|by|in|on|of|for|from|with|without|because|but|up|both|still|already|only|twice|' +
@@ -40,9 +41,12 @@ export function proseParts(text, names) {
 export function prose(text, names) {
   /** @type {(string | HTMLElement)[]} */
   const nodes = [];
+  // A name must not decide the direction of a sentence in another script.
+  const isolated = RIGHT_TO_LEFT.test(text) ? names : [];
   for (const part of proseParts(text.replace(/(\d) (m?s)\b/g, '$1\u00a0$2'), names)) {
     const look = part.kind === 'term' ? `term-in-text ${termClass(Number(part.text.slice(5)))}` : 'name-in-text';
-    if (part.kind !== '') nodes.push(h('span', { class: look, text: part.text }));
+    if (isolated.includes(part.text)) nodes.push(h('bdi', { class: part.kind !== '' && look, text: part.text }));
+    else if (part.kind !== '') nodes.push(h('span', { class: look, text: part.text }));
     else if (typeof nodes.at(-1) === 'string') nodes.push(nodes.pop() + part.text);
     else nodes.push(part.text);
   }

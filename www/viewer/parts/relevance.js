@@ -2,9 +2,8 @@
  * Ranks rows by their part in a run's story, for tables that have no room for all of them.
  */
 
-/** @typedef {import('../shapes.js').Frame} Frame */
 /** @typedef {import('../shapes.js').Row} Row */
-/** @typedef {Pick<Frame, 'rows'>} Table */
+/** @typedef {{rows: Row[]}} Table */
 
 /** So many of the nodes of an explanation must have a row. */
 const NEEDED_NODES = 3;

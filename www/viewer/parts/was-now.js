@@ -5,7 +5,7 @@
 
 import { h, icon, toneIcon } from '../dom.js';
 
-/** @typedef {import('../shapes.js').Cell} Cell */
+/** @typedef {Pick<import('../shapes.js').Cell, 'text' | 'was' | 'values' | 'tone' | 'isChanged'>} Cell */
 /** @typedef {{word: string, kind: 'same' | 'gone' | 'new'}} MarkedWord */
 
 /** Longer lists show only their first and last items. */
@@ -20,11 +20,11 @@ const OMITTED = /^…\d+$/;
 
 /**
  * @param {Cell} cell
- * @param {{isUnfolded: boolean, onUnfold: (() => void) | null, isAbove?: boolean}} look - without `onUnfold` a folded
- *   list has no button; `isAbove` is passed to `wasPart`
+ * @param {{isUnfolded: boolean, onUnfold: (() => void) | null}} look - without `onUnfold` a folded
+ *   list has no button
  * @returns {HTMLElement[]}
  */
-export function valueParts(cell, { isUnfolded, onUnfold, isAbove }) {
+export function valueParts(cell, { isUnfolded, onUnfold }) {
   const list = listOf(cell);
   if (list)
     return [
@@ -40,18 +40,17 @@ export function valueParts(cell, { isUnfolded, onUnfold, isAbove }) {
   if (sign && /^[\p{L}\p{N}]/u.test(cell.text)) value.append(icon(sign));
   value.append(cell.text === '' ? '–' : cell.text);
   if (!cell.isChanged || cell.was === null || ['', '–', cell.text].includes(cell.was)) return [value];
-  return [wasPart(cell.was, isAbove), value];
+  return [wasPart(cell.was), value];
 }
 
 /**
  * The previous value and the arrow that precede a new value.
  * @param {string} text
- * @param {boolean} [isAbove] - it takes a line of its own
  */
-export function wasPart(text, isAbove = false) {
+export function wasPart(text) {
   return h(
     'span',
-    { class: isAbove ? 'was above' : 'was' },
+    { class: 'was' },
     h('del', { text }),
     h('span', { class: 'to', 'aria-hidden': true, text: ' → ' }),
     h('span', { class: 'visually-hidden', text: ' is now ' }),

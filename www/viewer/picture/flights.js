@@ -3,7 +3,7 @@
  * messages; one whose label would overlap something shrinks to a dot. Lengths are in em.
  */
 
-import { CROSS_RADIUS, areParted } from './ground.js';
+import { CROSS_RADIUS } from './ground.js';
 import { DISC_SHARE, labelBox, overlap } from './layout.js';
 
 /** @typedef {import('../shapes.js').Message} Message */
@@ -54,38 +54,25 @@ const NAMED_DODGES = [0, 0.6, -0.6, 1.2, -1.2, 1.8, -1.8, 2.4, -2.4, 3, -3, 3.6,
 );
 
 /**
- * The messages in flight, and those lost since the previous table: one per link. The divide of a partition stands for
- * those that it has stopped, and in a card also for those that it will stop.
- * Any `named` messages are drawn in their place, halfway, as all are in a table's card. One that has no room for its label is only an arrow.
- * @param {{messages: Message[], named?: Message[] | undefined, atMs: number, isCompact?: boolean, isLive?: boolean,
- *   frame: {frame: number, since: number, rows: {name: string}[]}}} data
+ * A card's arrows. Those of named messages are halfway, as all are in a table's card. One that has no room for its label
+ * is only an arrow.
+ * @param {{card: Pick<import('../shapes.js').Card, 'arrows' | 'messages' | 'hasNamedMessages'>, atMs: number,
+ *   isCompact?: boolean, isLive?: boolean | undefined}} data
  * @param {Layout} layout
  * @param {Partial<ReturnType<typeof import('./ground.js').drawGround>>} [ground] - what no label may cover
  * @returns {Flight[]}
  */
-export function placeFlights({ messages, named = [], atMs, frame, isCompact, isLive }, layout, ground = {}) {
+export function placeFlights({ card, atMs, isCompact, isLive }, layout, ground = {}) {
   const { places, hasLabels } = layout;
   const { crosses = [], titles = [] } = ground;
   const radius = layout.radius * (isCompact ? DISC_SHARE : 1);
   const scale = isCompact ? CARD_SCALE : 1;
   const height = HEIGHT * scale;
-  const rowOf = new Map(frame.rows.map(({ name }, index) => [name, index]));
-  const placeOf = (/** @type {string} */ name) => places[rowOf.get(name) ?? -1];
-  const isStopped = (/** @type {Message} */ { from, to, fate }) =>
-    (fate === 'lost' || (isCompact && fate === 'in flight')) &&
-    areParted(layout, rowOf.get(from) ?? -1, rowOf.get(to) ?? -1);
-  const losses = groupBy(
-    messages.filter(
-      ({ fate, fateFrame }) => fate === 'lost' && (fateFrame ?? 0) > Math.min(frame.since, frame.frame - 1),
-    ),
-    ({ from, to }) => `${from}\n${to}`,
-  );
-  const lostCounts = new Map([...losses.values()].map((group) => [group.at(-1), group.length]));
-  const isNamed = named.length > 0;
-  const wanted = isNamed
-    ? named
-    : messages.filter((one) => lostCounts.has(one) || one.fate === 'in flight' || one.fate === 'waiting');
-  const drawn = wanted.filter((message) => !isStopped(message));
+  const isNamed = card.hasNamedMessages;
+  const drawn = card.arrows.map((arrow) => ({
+    ...arrow,
+    message: /** @type {Message} */ (card.messages[arrow.message]),
+  }));
   const labels = [...titles, ...(hasLabels ? places.map((place) => labelBox(place, radius)) : [])];
   /** @type {Box[]} */
   const taken = [];
@@ -100,15 +87,16 @@ export function placeFlights({ messages, named = [], atMs, frame, isCompact, isL
     crosses.every((cross) => gapTo(box, cross) >= CROSS_RADIUS);
 
   const labelsMax = Math.max(isNamed ? NAMED_LABELS_MIN : LABELS_MIN, (layout.width * layout.height) / LABEL_AREA);
-  const isCrowded = drawn.filter(({ shape }) => shape !== 'heartbeat').length > labelsMax;
+  const isCrowded = drawn.filter(({ message }) => message.shape !== 'heartbeat').length > labelsMax;
   const texts = new Set();
   const dodges = (isNamed ? NAMED_DODGES : DODGES).filter(([, aside]) => drawn.length <= DOTS_MAX || aside === 0);
 
-  return drawn.slice(-FLIGHTS_MAX).flatMap((message) => {
-    const [from, to] = [placeOf(message.from), placeOf(message.to)];
-    if (!from || !to || from === to) return [];
+  return drawn.slice(-FLIGHTS_MAX).flatMap((arrow) => {
+    const { message, label: text } = arrow;
+    const [from, to] = [places[arrow.from], places[arrow.to]];
+    if (!from || !to) return [];
     const isHalfway = isNamed || (isCompact && !isLive && message.fate !== 'waiting');
-    const isAlone = isHalfway && !drawn.some((other) => other.from === message.to && other.to === message.from);
+    const isAlone = isHalfway && !drawn.some((other) => other.from === arrow.to && other.to === arrow.from);
     const lane = isAlone ? 0 : Math.min(ASIDE, radius / 4);
     const way = Math.hypot(to.x - from.x, to.y - from.y);
     const [dx, dy] = [(to.x - from.x) / way, (to.y - from.y) / way];
@@ -125,10 +113,6 @@ export function placeFlights({ messages, named = [], atMs, frame, isCompact, isL
         return { x: x - width / 2, y: y - height / 2, width, height };
       });
     };
-    const lost = isNamed ? Number(message.fate === 'lost') : (lostCounts.get(message) ?? 0);
-    const isDot = message.shape === 'heartbeat' && !isNamed;
-    const loss = named.length === 1 ? `${message.label} lost` : 'lost';
-    const text = lost > 1 ? `${lost} lost` : lost === 1 ? loss : isDot ? '' : message.label;
     const canShow = text !== '' && text.length <= LABEL_CHARACTERS_MAX && !(isCrowded && texts.has(text));
     const boxes = canShow ? boxesFor(widthOf(text) * scale) : [];
     const showsTip = (/** @type {Box} */ box) => isNamed && gapTo(box, at(way - edge)) >= TIP && isClear(box);
@@ -138,7 +122,7 @@ export function placeFlights({ messages, named = [], atMs, frame, isCompact, isL
     if (labelled || !isNamed) taken.push(box);
     if (labelled) texts.add(text);
     /** @type {Flight['look']} */
-    const look = lost > 0 ? 'lost' : isNamed ? 'named' : message.fate === 'waiting' ? 'waiting' : 'under-way';
+    const look = arrow.isLost ? 'lost' : isNamed ? 'named' : message.fate === 'waiting' ? 'waiting' : 'under-way';
     const middle = { x: box.x + box.width / 2, y: box.y + height / 2 };
     return [{ message, look, ...middle, start: at(edge), end: at(way - edge), text: labelled ? text : '' }];
   });
@@ -173,38 +157,13 @@ export function countFlights(flights) {
   const names = flights.map(({ message: { kind }, look }) =>
     ['under-way', 'named'].includes(look) ? kind : `${kind} (${look})`,
   );
-  return [...groupBy(names, (name) => name)].map(([name, { length }]) => `${length}\u00a0×\u00a0${name}`).join(', ');
-}
-
-/** @typedef {{atMs: number, frame: {branch: number, frame: number}}} Seen */
-
-/** A flight that is on screen for less than this is replayed as an echo. */
-const GLIMPSE_MS = 250;
-
-/**
- * The messages that were delivered since the last render, too quickly to be seen.
- * @param {Seen & {messages: Message[], rate: number}} now
- * @param {Seen | undefined} before
- */
-export function tooFast({ messages, rate, frame }, before) {
-  if (rate === 0 || before?.frame.branch !== frame.branch) return [];
-  return messages.filter(
-    ({ fate, fateFrame, sentMs }) =>
-      fate === 'delivered' && (fateFrame ?? 0) > before.frame.frame && (before.atMs - sentMs) / rate < GLIMPSE_MS,
-  );
+  const countOf = (/** @type {string} */ name) => names.filter((other) => other === name).length;
+  return [...new Set(names)].map((name) => `${countOf(name)}\u00a0×\u00a0${name}`).join(', ');
 }
 
 /** @param {Box} box @param {Point} point */
 function gapTo({ x, y, width, height }, point) {
   return Math.hypot(Math.max(x - point.x, 0, point.x - x - width), Math.max(y - point.y, 0, point.y - y - height));
-}
-
-/** @template T @param {T[]} items @param {(item: T) => string} keyOf */
-function groupBy(items, keyOf) {
-  /** @type {Map<string, T[]>} */
-  const groups = new Map();
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
-  return groups;
 }
 
 /** The estimated width of a label with its padding. @param {string} text */

@@ -5,14 +5,9 @@
 import { h, svg } from '../dom.js';
 import { along, placeTitle } from './sides.js';
 
-/** @typedef {import('../shapes.js').Grid} Grid */
-/** @typedef {import('./layout.js').Cut} Cut */
 /** @typedef {import('./layout.js').Layout} Layout */
 /** @typedef {import('./layout.js').Point} Point */
-/** @typedef {{a: number, b: number, look: 'open' | 'opening' | 'faulty' | 'closed' | 'tree' | 'idle' | 'lost'}} Connection */
 
-/** With more connections, only those that are opening or faulty are drawn. */
-const CONNECTIONS_MAX = 300;
 /** With more cuts, only their crosses are drawn. */
 const CUT_LINES_MAX = 60;
 /** A one-way cut has its cross this far from the sender, and an arrow that runs into it. */
@@ -26,72 +21,14 @@ export const CROSS_RADIUS = 0.6;
 const TITLE = { large: { character: 0.55, line: 1.1 }, card: { character: 0.42, line: 1 } };
 
 /**
- * The cut links; a link that is cut in both directions is listed once.
- * @param {Cut[]} cuts
- * @returns {(Cut & {isBothWays: boolean})[]}
- */
-export function cutLinks(cuts) {
-  const all = new Set(cuts.map(({ from, to }) => `${from}\n${to}`));
-  const isBack = (/** @type {Cut} */ { from, to }) => all.has(`${to}\n${from}`);
-  return cuts.filter((cut) => !isBack(cut) || cut.from < cut.to).map((cut) => ({ ...cut, isBothWays: isBack(cut) }));
-}
-
-/**
- * The connections between running nodes, by row index. A half-open connection counts as opening. A faulty one is
- * missing or has an error, as after any fault; that is no violation.
- * @param {Pick<Grid, 'nodes' | 'pairs'> | null | undefined} grid
- * @param {{node: number}[]} rows
- * @returns {Connection[]}
- */
-export function connectionsOf(grid, rows) {
-  if (!grid) return [];
-  const rowOf = grid.nodes.map(({ node, status }) =>
-    status === 'crashed' || status === 'left' ? -1 : rows.findIndex((row) => row.node === node),
-  );
-  const all = rowOf.flatMap((a, one) =>
-    rowOf.slice(0, one).flatMap((b, other) => {
-      const ends = [grid.pairs[one]?.[other], grid.pairs[other]?.[one]].filter((pair) => pair?.holds);
-      if (a < 0 || b < 0 || ends.length === 0) return [];
-      const has = (/** @type {string} */ tone) => ends.some((pair) => pair?.tone === tone);
-      /** @type {Connection['look']} */
-      const look = has('bad') ? 'faulty' : has('joining') || ends.length === 1 ? 'opening' : 'open';
-      return [{ a, b, look }];
-    }),
-  );
-  return all.length > CONNECTIONS_MAX ? all.filter(({ look }) => look !== 'open') : all;
-}
-
-/**
- * Where traffic goes through a hub, the other open connections are idle, and the line to a hub that is down is lost.
- * @param {Connection[]} connections
- * @param {{name: string, status: string, cells: {values: string[]}[]}[]} rows
- * @param {number} column - the index of the column that names each node's hub; -1 if the protocol has none
- * @returns {Connection[]}
- */
-export function throughHubs(connections, rows, column) {
-  if (column < 0) return connections;
-  const isDown = (/** @type {number} */ row) => ['crashed', 'left'].includes(rows[row]?.status ?? '');
-  const hubs = rows.map(({ cells }) => rows.findIndex(({ name }) => name === cells[column]?.values[0]));
-  /** @type {Connection[]} */
-  const all = hubs.flatMap((b, a) => (isDown(b) && !isDown(a) ? [{ a, b, look: 'lost' }] : []));
-  for (const { a, b, look } of connections) {
-    if (isDown(a) || isDown(b)) continue;
-    all.push({ a, b, look: look === 'open' && hubs[a] !== b && hubs[b] !== a ? 'idle' : look });
-  }
-  return all;
-}
-
-/**
  * @param {Element} ground
  * @param {Layout} layout
- * @param {{name: string, status: string}[]} rows
- * @param {ReturnType<typeof cutLinks>} cuts - those within a side
- * @param {Connection[]} connections
+ * @param {import('../shapes.js').Card} card
  * @param {boolean} isCompact
  * @returns {{crosses: Point[], titles: import('./layout.js').Box[]}} what no message's label may cover
  */
-export function drawGround(ground, layout, rows, cuts, connections, isCompact) {
-  const names = rows.map(({ name }) => name);
+export function drawGround(ground, layout, { rows, brokenLinks, connections }, isCompact) {
+  const cuts = brokenLinks.filter(({ loss }) => loss === null);
   const { places, regions, width, height } = layout;
   const lines = svg('svg', { class: 'cluster-lines', viewBox: `0 0 ${width} ${height}` });
   const largest = regions.findLast(({ members }) => regions.every((other) => other.members.length <= members.length));
@@ -106,8 +43,7 @@ export function drawGround(ground, layout, rows, cuts, connections, isCompact) {
   /** @type {Point[]} */
   const crosses = [];
   for (const cut of cuts) {
-    const [a, b] = [names.indexOf(cut.from), names.indexOf(cut.to)];
-    const [from, to] = [places[a], places[b]];
+    const [from, to] = [places[cut.from], places[cut.to]];
     if (!from || !to) continue;
     if (cuts.length <= CUT_LINES_MAX) lines.append(svg('path', { class: 'cut-line', d: lineThrough(from, to) }));
     const point = along(from, to, cut.isBothWays ? clearShare(from, to, places) : ONE_WAY_SHARE);
@@ -143,7 +79,7 @@ function drawTitle(ground, layout, region, [title = '', count = ''], isCompact) 
 }
 
 /** Whether two rows are on different sides of a partition. @param {Layout} layout @param {number} a @param {number} b */
-export function areParted({ regions }, a, b) {
+function areParted({ regions }, a, b) {
   return regions.some(({ members }) => members.includes(a) !== members.includes(b));
 }
 

@@ -2,37 +2,23 @@
  * The nodes of the picture: a disc with name and term, a timeout ring, a badge, and the role or the first values.
  */
 
+import { roleIcon } from '../parts/role-icon.js';
 import { button, h, icon, keep, once, setAttribute, setText, svg } from '../dom.js';
 import { chipLabels, termClass } from '../parts/chip.js';
-import { failingNode } from '../parts/failing.js';
-import { textWidth } from '../parts/column-plan.js';
+import { textWidth } from '../parts/text-width.js';
 
-/** @typedef {import('../shapes.js').Frame} Frame */
 /** @typedef {import('../shapes.js').Row} Row */
 /** @typedef {import('./cluster.js').ClusterData} ClusterData */
 /** @typedef {import('./layout.js').Layout} Layout */
 
 const ROLE_TONES = ['leader', 'follower', 'candidate', 'joining'];
-/** @type {Record<string, import('../dom.js').IconName>} */
-const BADGES = {
-  leader: 'crown',
-  candidate: 'flag',
-  joining: 'hourglass',
-  crashed: 'bolt',
-  paused: 'pause',
-  left: 'exit',
-};
 /** From this radius on, in em, a disc has room for the term below the name. */
 const TWO_LINES_RADIUS = 1.9;
 /** The width that the term may take, in radii, and its font size. Where it would be smaller, only its number is shown. */
 const TERM_CHORD = 1.2;
 const TERM_SIZE = { usual: 0.8, least: 0.62 };
 /** A longer role is set smaller. */
-const ROLE_CHARS_MAX = 10;
-/** The font sizes of `.node-role` in cluster.css, in em. */
-const ROLE_SIZE = { usual: 0.88, long: 0.74 };
-/** How many columns may stand in for a role, and the width that they may take, in em. */
-const [SUMMARY_COLUMNS, SUMMARY_WIDTH] = [2, 9.2];
+export const ROLE_CHARS_MAX = 10;
 /** Smaller discs are too small as touch targets; the table has the same menus. */
 const BUTTON_RADIUS = 0.85;
 
@@ -42,11 +28,6 @@ const drawnNodes = new WeakMap();
 /** The first cell that holds a role. @param {Pick<Row, 'cells'>} row */
 function roleCell({ cells }) {
   return cells.find(({ tone }) => ROLE_TONES.includes(tone));
-}
-
-/** Whether a node becomes leader in this frame. @param {Frame} frame */
-export function hasNewLeader({ rows }) {
-  return rows.map(roleCell).some((cell) => cell?.tone === 'leader' && cell.isChanged);
 }
 
 /**
@@ -61,54 +42,9 @@ export function roleOf({ status, cells }) {
   return { word: status === 'running' ? role : [status, role].filter(Boolean).join(', '), tone: cell?.tone ?? '' };
 }
 
-/**
- * What stands in for the role in a plug-in or a custom core that has none: those of the first values that fit.
- * @param {Pick<Row, 'cells'>} row
- * @param {ClusterData['setup']} setup
- * @param {Layout['places']} places
- * @param {number} place - the node's index in `places`
- */
-function summaryOf({ cells }, setup, places, place) {
-  if (!setup?.core || setup.columns.some(({ kind }) => kind === 'role')) return '';
-  const parts = setup.columns.flatMap(({ title, kind, isDetail }, index) => {
-    if (isDetail || kind === 'term') return [];
-    const { text = '', values = [] } = cells[index] ?? {};
-    if (values.length === 0 || text === 'false') return { whole: '', brief: '' };
-    const name = title.toLowerCase();
-    return text === 'true' ? { whole: name, brief: name } : { whole: `${name} ${text}`, brief: text };
-  });
-  const first = parts.slice(0, SUMMARY_COLUMNS).filter(({ whole }) => whole !== '');
-  const wholes = first.map(({ whole }) => whole);
-  const texts = [wholes.join(', '), ...wholes].filter((text) => textWidth(text) <= SUMMARY_WIDTH);
-  if (texts.length === 0) return '';
-  const gap = labelGap(places, place);
-  const fits = (/** @type {string} */ text) =>
-    textWidth(text) * (text.length > ROLE_CHARS_MAX ? ROLE_SIZE.long : ROLE_SIZE.usual) <= gap;
-  return [...texts, ...first.map(({ brief }) => brief)].find(fits) ?? '';
-}
-
-/**
- * The distance from a node to the nearest one whose label is at the same height, in em.
- * @param {Layout['places']} places
- * @param {number} index
- */
-function labelGap(places, index) {
-  const own = places[index];
-  if (!own) return Infinity;
-  const beside = places.filter(
-    (other) => other !== own && other.isLabelAbove === own.isLabelAbove && Math.abs(other.y - own.y) < ROLE_SIZE.usual,
-  );
-  return Math.min(...beside.map((other) => Math.abs(other.x - own.x)));
-}
-
 /** The colour class of a term; the first colour if there are no terms. @param {number | null} [term] */
 export function colourOf(term) {
   return termClass(term ?? 1);
-}
-
-/** The timer that gets a ring. @param {Row} row */
-export function timeoutOf({ status, timers }) {
-  return status === 'crashed' || status === 'left' ? undefined : timers.find(({ isTimeout }) => isTimeout);
 }
 
 /**
@@ -118,18 +54,18 @@ export function timeoutOf({ status, timers }) {
  * @param {import('../dom.js').Send} send
  */
 export function drawNodes(list, data, layout, send) {
-  const { frame, setup, isCompact } = data;
+  const { card, large } = data;
+  const isCompact = !large;
   const isButton = data.isInteractive && layout.radius >= BUTTON_RADIUS;
-  const termAt = setup?.columns.findIndex(({ kind }) => kind === 'term') ?? -1;
-  const termWord = setup?.columns[termAt]?.title.toLowerCase() ?? '';
-  const labels = chipLabels(frame.rows.map(({ name }) => name));
+  const termAt = card.columns.findIndex(({ kind }) => kind === 'term');
+  const termWord = card.columns[termAt]?.title.toLowerCase() ?? '';
+  const labels = chipLabels(card.rows.map(({ name }) => name));
   /** @type {HTMLElement} */ (list).style.setProperty('--radius-node', `${layout.radius}em`);
   // In a card, either all nodes have their names or all have their short labels.
-  const isAbbreviated = isCompact && frame.rows.some(({ name }) => fitName(name, '', layout.radius).text !== name);
-  const failing = failingNode(data.frame);
+  const isAbbreviated = isCompact && card.rows.some(({ name }) => fitName(name, '', layout.radius).text !== name);
   keep(
     list,
-    frame.rows,
+    card.rows,
     (row) => `${row.node}.${isButton}`,
     (row) => {
       const parts = nodeParts();
@@ -146,12 +82,12 @@ export function drawNodes(list, data, layout, send) {
       const [name, sub] = disc?.children ?? [];
       if (!name || !sub || !badge || !role) return;
       const { word: roleWord, tone } = roleOf(row);
-      const word = roleWord || summaryOf(row, setup, layout.places, index);
+      const word = roleWord || (large?.summaryOf(row, layout, index) ?? '');
       const number = Number(row.cells[termAt]?.values[0]);
       const term = termAt < 0 ? null : Number.isFinite(number) ? number : 0;
       const termText = Number.isFinite(number) ? `${termWord} ${number}` : '';
-      const isFailed = row.node === failing || row.cells.some((cell) => cell.isFailed);
-      const flags = { failed: isFailed, timed: hasRings(data) && timeoutOf(row), above: isLabelAbove };
+      const isFailed = row.node === card.failingNode || row.cells.some((cell) => cell.isFailed);
+      const flags = { failed: isFailed, timed: hasRings(data) && row.timeout, above: isLabelAbove };
       const classes = Object.entries(flags).flatMap(([flag, isSet]) => (isSet ? flag : []));
       const signature = [x, y, layout.radius, layout.hasLabels, row.name, labels.size, row.status, word, tone, term];
       const hasActed = row.acted && !data.isSkimmed;
@@ -178,25 +114,25 @@ export function drawNodes(list, data, layout, send) {
       // For voice control, the accessible name begins with the visible text.
       const label = new Set([inDisc.text, sub.textContent, role.textContent, ...words]);
       setAttribute(node, 'aria-label', [...label].filter(Boolean).join(', '));
-      const sign = BADGES[row.status] ?? BADGES[tone];
+      const sign = roleIcon(row.status, tone);
       once(badge, sign ?? '', () => badge.replaceChildren(...(sign ? [icon(sign)] : [])));
     },
   );
-  if (!data.isSkimmed && hasRings(data)) drawRings(list, frame, data.atMs);
+  if (!data.isSkimmed && hasRings(data)) drawRings(list, card, data.atMs);
 }
 
 /** Time does not pass in the picture of a table. @param {ClusterData} data */
-const hasRings = ({ isCompact, isLive }) => !isCompact || isLive;
+const hasRings = ({ large, isLive }) => Boolean(large || isLive);
 
 /**
  * Shows how much of each node's timeout is left.
  * @param {Element} list
- * @param {ClusterData['frame']} frame
+ * @param {ClusterData['card']} card
  * @param {number} atMs
  */
 export function drawRings(list, { rows, timeMs }, atMs) {
   for (const [index, row] of rows.entries()) {
-    const timer = timeoutOf(row);
+    const timer = row.timeout;
     const arc = list.children[index]?.firstElementChild?.firstElementChild?.lastElementChild;
     if (!timer || !arc) continue;
     const leftMs = timer.leftMs - (timer.isHeld || row.status === 'paused' ? 0 : atMs - timeMs);

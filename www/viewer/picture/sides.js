@@ -1,6 +1,6 @@
 /**
- * Divides a ring of nodes into the sides of a partition. Each side takes one arc of the ring, and a zigzag runs from a
- * common point through each gap between two arcs. Nodes change places only if their side is not an arc already.
+ * Divides a ring of nodes into the sides of a partition. Each side has one arc of the ring, and a zigzag runs from a
+ * common point through each gap between two arcs.
  * Lengths are in em.
  */
 
@@ -32,13 +32,9 @@ const TITLE_SHARES = [0, 1, 2, 3, 4, 5, 6, 7, 8].flatMap((step) => [step / 16, 1
  */
 export function divide(layout, sides) {
   if (sides.length < 2) return layout;
-  const { ring, radius, width, height } = layout;
-  const taken = ring.filter((place) => layout.places.includes(place));
-  const seats = regroup(
-    taken.map((place) => layout.places.indexOf(place)),
-    sides,
-  );
-  const places = layout.places.map((_, row) => /** @type {Place} */ (taken[seats.findIndex((one) => one.row === row)]));
+  const { ring, places, radius, width, height } = layout;
+  const rows = ring.map((place) => places.indexOf(place)).filter((row) => row >= 0);
+  const seats = rows.map((row) => ({ row, side: sides.find((side) => side.includes(row)) }));
   const firsts = seats.filter(({ side }, at) => side !== seats.at(at - 1)?.side);
   const gaps = firsts.map(({ row }) => gapBefore(ring, /** @type {Place} */ (places[row])));
   const { paths, clearance } = choosePaths(layout, gaps);
@@ -53,30 +49,7 @@ export function divide(layout, sides) {
       outline: [...first, ...arcBetween(first, last, width + height), ...last.toReversed()],
     };
   });
-  return { ...layout, places, regions };
-}
-
-/**
- * Seats the nodes so that each side is an arc, and as few as possible move.
- * @param {number[]} order - the rows, clockwise
- * @param {number[][]} sides
- * @returns {{row: number, side: number[]}[]} clockwise
- */
-function regroup(order, sides) {
-  const inOrder = new Set(order.flatMap((row) => sides.filter((side) => side.includes(row))));
-  const arcs = [...inOrder].flatMap((side) => side.map(() => side));
-  const turns = arcs.map((_, by) => {
-    const wanted = [...arcs.slice(by), ...arcs.slice(0, by)];
-    return { wanted, moving: order.filter((row, at) => !wanted[at]?.includes(row)) };
-  });
-  const { wanted, moving } = turns.reduce((best, turn) => (turn.moving.length < best.moving.length ? turn : best));
-  const waiting = new Set(moving);
-  return wanted.map((side, at) => {
-    const present = /** @type {number} */ (order[at]);
-    const row = side.includes(present) ? present : /** @type {number} */ (side.find((one) => waiting.has(one)));
-    if (row !== present) waiting.delete(row);
-    return { row, side };
-  });
+  return { ...layout, regions };
 }
 
 /** @param {Place[]} ring @param {Place} place @returns {Gap} */

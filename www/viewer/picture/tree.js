@@ -2,7 +2,7 @@
  * Lays out the nodes of a broadcast as the tree along which it spreads.
  */
 
-/** @typedef {Extract<import('../shapes.js').Diagram['body'], {kind: 'tree'}>['nodes']} Tree */
+/** @typedef {{name: string, parent: string | null}[]} Tree */
 
 const RADIUS_MAX = 1.1;
 const MARGIN = 0.45;
@@ -53,16 +53,4 @@ export function layOutTree(tree, names, { width, height }) {
     };
   });
   return { width, height, radius, hasLabels: false, places, ring: [], regions: [] };
-}
-
-/**
- * The edges of a tree, by row index.
- * @param {Tree} tree
- * @param {string[]} names
- * @returns {import('./ground.js').Connection[]}
- */
-export function edgesOf(tree, names) {
-  return tree.flatMap(({ name, parent, isReached }) =>
-    parent ? [{ a: names.indexOf(parent), b: names.indexOf(name), look: isReached ? 'tree' : 'opening' }] : [],
-  );
 }

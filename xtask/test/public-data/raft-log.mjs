@@ -85,7 +85,9 @@ function checkMessages(core) {
   assert.deepEqual(names.sort(), ['1', '2', '3', '4', '5']);
   assert.deepEqual(core.setup().kinds.slice(0, 3), ['MsgVote', 'MsgVoteResp', 'MsgAppResp']);
   // All 16 lines that receive a message are matched with the line that sent it.
-  const delivered = core.messages(500).filter((/** @type {{fate: string}} */ { fate }) => fate === 'delivered');
+  const delivered = core
+    .view({ of: 'messages', count: 500 })
+    .filter((/** @type {{fate: string}} */ { fate }) => fate === 'delivered');
   assert.equal(delivered.length, 16);
 }
 
@@ -93,8 +95,8 @@ function checkMessages(core) {
 function checkSearch(core) {
   /** @param {string} query @returns {number[]} */
   const frames = (query) => {
-    core.search(query);
-    return core.work().map((/** @type {{frame: number}} */ hit) => hit.frame);
+    core.begin({ kind: 'search', words: query });
+    return core.work('search').map((/** @type {{frame: number}} */ hit) => hit.frame);
   };
   for (const query of ['role some is leader', 'role 2 is leader and term some > 1', 'leads term'])
     assert.deepEqual(frames(query), [ELECTED], query);

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::past::{self, Evidence};
+use super::past::Evidence;
 use super::{CardRequest, frame_at};
 use crate::lab::{Highlight, Lab};
 use crate::view::{Frame, HealthStatus};
@@ -45,15 +45,16 @@ pub enum BadgeKind {
     Progress,
 }
 
-/// The lab is left at any frame.
+/// `evidence` is the strongest for any violated property. The lab is left at any frame.
 pub(super) fn choose(
     lab: &mut dyn Lab,
     request: &CardRequest,
     frame: &Frame,
     highlight: Option<&Highlight>,
+    evidence: Option<Evidence>,
 ) -> Option<Badge> {
     let badge = |kind, text: &str| Some(Badge { kind, text: text.to_owned() });
-    if request.is_turning_point && !request.is_failure {
+    if !request.instead.is_empty() && !request.is_failure {
         return badge(BadgeKind::Turn, "The mistake");
     }
     let is_violated = frame.properties.iter().any(|property| property.status == "broken");
@@ -87,7 +88,7 @@ pub(super) fn choose(
         }
     }
     if is_violated {
-        let is_shown = past::evidence(lab, frame) == Some(Evidence::Shown);
+        let is_shown = evidence == Some(Evidence::Shown);
         return badge(BadgeKind::Violated, if is_shown { "Still violated" } else { "Violated earlier" });
     }
     if lab.is_turning_point(frame.frame) {

@@ -2,7 +2,7 @@
 
 use super::{CardConnection, ConnectionLook, frame_at, is_down};
 use crate::lab::{Lab, Unit};
-use crate::view::{DiagramBody, Frame, Setup};
+use crate::view::{DiagramBody, Frame, TreeNode};
 
 /// With more nodes than this, a picture has no room for closed connections.
 const CLOSED_NODES_MAX: usize = 9;
@@ -11,29 +11,8 @@ const CONNECTIONS_MAX: usize = 300;
 /// Where to look for connections that have closed, as shares of the time since the previous table.
 const LOOKBACKS: [f64; 2] = [0.5, 0.9];
 
-/// An author's picture has only the present connections. The lab has to be at `frame`, and is left at any frame.
-pub(super) fn of(lab: &mut dyn Lab, setup: &Setup, frame: &Frame, is_written: bool) -> Vec<CardConnection> {
-    let appearance = lab.appearance();
-    let by_id = setup.relations.iter().map(|relation| relation.id).find(|id| *id == "connection");
-    let relation = appearance.link_relation.or(by_id);
-    let mut lines = relation.map(|relation| present(lab, relation, frame, frame.frame)).unwrap_or_default();
-    if !is_written {
-        match (tree(lab, frame), relation) {
-            (Some(edges), _) => lines.extend(edges),
-            (None, Some(relation)) if frame.rows.len() <= CLOSED_NODES_MAX => {
-                add_closed(lab, relation, frame, &mut lines)
-            }
-            (None, _) => {}
-        }
-    }
-    match setup.columns.iter().position(|column| Some(column.id) == appearance.hub_column) {
-        Some(column) => through_hubs(&lines, frame, column),
-        None => lines,
-    }
-}
-
 /// The connections between the nodes of `frame` that are up at frame `at`. A half-open one counts as opening.
-fn present(lab: &mut dyn Lab, relation: &str, frame: &Frame, at: usize) -> Vec<CardConnection> {
+pub(super) fn present(lab: &mut dyn Lab, relation: &str, frame: &Frame, at: usize) -> Vec<CardConnection> {
     let Ok(grid) = lab.grid(relation, Some(at), Some(at)) else { return Vec::new() };
     let row_of = |place: usize| {
         let node = grid.nodes.get(place).filter(|node| !is_down(node.status))?;
@@ -62,7 +41,10 @@ fn present(lab: &mut dyn Lab, relation: &str, frame: &Frame, at: usize) -> Vec<C
 }
 
 /// Adds the connections that were open at or since the previous table, and are gone.
-fn add_closed(lab: &mut dyn Lab, relation: &str, frame: &Frame, lines: &mut Vec<CardConnection>) {
+pub(super) fn add_closed(lab: &mut dyn Lab, relation: &str, frame: &Frame, lines: &mut Vec<CardConnection>) {
+    if frame.rows.len() > CLOSED_NODES_MAX {
+        return;
+    }
     let since_ms = frame_at(lab, frame.since, frame.since).time_ms;
     let between =
         LOOKBACKS.map(|share| lab.frame_at((since_ms + share * (frame.time_ms - since_ms)) as u64, Unit::All));
@@ -76,22 +58,26 @@ fn add_closed(lab: &mut dyn Lab, relation: &str, frame: &Frame, lines: &mut Vec<
     }
 }
 
-/// The edges of the protocol's first tree, if it has one.
-fn tree(lab: &mut dyn Lab, frame: &Frame) -> Option<Vec<CardConnection>> {
-    let nodes = lab.diagrams().into_iter().find_map(|diagram| match diagram.body {
-        DiagramBody::Tree { nodes } => Some(nodes),
+/// The title and the nodes of the protocol's first tree at the lab's frame.
+pub(super) fn tree(lab: &mut dyn Lab) -> Option<(String, Vec<TreeNode>)> {
+    lab.diagrams().into_iter().find_map(|diagram| match diagram.body {
+        DiagramBody::Tree { nodes } => Some((diagram.title, nodes)),
         _ => None,
-    })?;
+    })
+}
+
+/// The edges of a tree between the nodes that are up.
+pub(super) fn edges(nodes: &[TreeNode], frame: &Frame) -> Vec<CardConnection> {
     let up = |name: &str| frame.rows.iter().position(|row| row.name == name && !is_down(row.status));
     let edges = nodes.iter().filter_map(|node| {
         let look = if node.is_reached { ConnectionLook::Tree } else { ConnectionLook::Opening };
         Some(CardConnection { a: up(node.parent.as_deref()?)?, b: up(&node.name)?, look })
     });
-    Some(edges.collect())
+    edges.collect()
 }
 
 /// Where traffic goes through a hub, the other open connections are idle, and the line to a hub that is down is lost.
-fn through_hubs(lines: &[CardConnection], frame: &Frame, column: usize) -> Vec<CardConnection> {
+pub(super) fn through_hubs(lines: &[CardConnection], frame: &Frame, column: usize) -> Vec<CardConnection> {
     let is_up = |row: usize| !is_down(frame.rows[row].status);
     let hub_of = |row: usize| {
         let name = frame.rows[row].cells.get(column)?.values.first()?;

@@ -1,10 +1,15 @@
 //! The faults that stand at a card's frame, as links to draw and in words.
 
-use super::{CardFault, CardNode, TableCard, sides};
+use serde::{Deserialize, Serialize};
+
+use super::{CardNode, TableCard};
 use crate::scenario::syntax::parse_action;
+use crate::view::{ActiveFault, Param};
 
 /// A link within one side that is cut or loses messages.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
 pub struct BrokenLink {
     /// The index of the sender's row.
     pub from: usize,
@@ -16,42 +21,42 @@ pub struct BrokenLink {
     pub loss: Option<String>,
 }
 
+/// `cuts` has the names of a sender and a receiver for each direction that is cut.
+pub(super) fn broken_links(card: &TableCard, cuts: &[(&str, &str)], faults: &[ActiveFault]) -> Vec<BrokenLink> {
+    let up = |name: &str| card.row_of(name).filter(|row| !card.rows[*row].is_down());
+    let mut links: Vec<BrokenLink> = Vec::new();
+    let mut add = |from: &str, to: &str, loss: Option<String>| {
+        let Some((from, to)) = up(from).zip(up(to)).filter(|(from, to)| !card.are_parted(*from, *to)) else { return };
+        match links.iter_mut().find(|link| (link.to, link.from) == (from, to) && link.loss == loss) {
+            Some(back) => back.is_both_ways = true,
+            None => links.push(BrokenLink { from, to, is_both_ways: false, loss }),
+        }
+    };
+    for (from, to) in cuts {
+        add(from, to, None);
+    }
+    for (from, to, loss) in faults.iter().filter_map(lossy_link) {
+        add(&from, &to, Some(loss));
+    }
+    links
+}
+
+/// The faults that nodes, sides and links do not show.
+pub(super) fn others(active: &[ActiveFault], network: &[Param]) -> Vec<String> {
+    let loss = network.iter().find(|option| option.id == "loss" && is_positive(&option.value));
+    let mut faults = Vec::from_iter(loss.map(|loss| format!("The network loses {} of all messages", loss.value)));
+    for fault in active {
+        let is_warning = fault.undo.is_empty() && fault.node.is_empty();
+        let action = parse_action(&fault.words);
+        let is_only_lossy = lossy_link(fault).is_some() && action.settings.len() == 1;
+        if !is_warning && action.verb != "every" && !is_only_lossy {
+            faults.push(format!("In effect: {}", fault.words));
+        }
+    }
+    faults
+}
+
 impl TableCard {
-    /// Sets its sides from its rows and cuts, for a card that no lab has planned.
-    pub(crate) fn find_sides(&mut self) {
-        let count = self.rows.len();
-        if self.cuts.is_empty() {
-            self.sides = vec![(0..count).collect()];
-            return;
-        }
-        let mut is_cut = vec![false; count * count];
-        for cut in &self.cuts {
-            if let (Some(from), Some(to)) = (self.row_of(&cut.from), self.row_of(&cut.to)) {
-                is_cut[from * count + to] = true;
-            }
-        }
-        self.sides = sides::group(count, &is_cut, &|row| self.rows[row].is_down());
-    }
-
-    /// The cut and lossy links between nodes that are up, except those that the divide of a partition stands for.
-    pub fn broken_links(&self) -> Vec<BrokenLink> {
-        let cuts = self.cuts.iter().map(|cut| (cut.from.clone(), cut.to.clone(), None));
-        let lossy = self.active_faults.iter().filter_map(lossy_link).map(|(from, to, loss)| (from, to, Some(loss)));
-        let up = |name: &str| self.row_of(name).filter(|row| !self.rows[*row].is_down());
-        let mut links: Vec<BrokenLink> = Vec::new();
-        for (from, to, loss) in cuts.chain(lossy) {
-            let (Some(from), Some(to)) = (up(&from), up(&to)) else { continue };
-            if self.are_parted(from, to) {
-                continue;
-            }
-            match links.iter_mut().find(|link| (link.to, link.from) == (from, to) && link.loss == loss) {
-                Some(back) => back.is_both_ways = true,
-                None => links.push(BrokenLink { from, to, is_both_ways: false, loss }),
-            }
-        }
-        links
-    }
-
     /// A description of each active fault, without a full stop: `Partition: a, b | c`, `Link cut: a → b`, `Crashed: c`.
     pub fn faults(&self) -> Vec<String> {
         let mut faults = Vec::new();
@@ -69,33 +74,19 @@ impl TableCard {
         if sides.len() > 1 {
             add("Partition", sides, " | ");
         }
+        let name = |row: usize| self.rows.get(row).map_or("", |row| &row.name);
         let describe = |link: &BrokenLink| {
             let arrow = if link.is_both_ways { '↔' } else { '→' };
             let loss = link.loss.as_ref().map(|loss| format!(" loses {loss}")).unwrap_or_default();
-            format!("{} {arrow} {}{loss}", self.rows[link.from].name, self.rows[link.to].name)
+            format!("{} {arrow} {}{loss}", name(link.from), name(link.to))
         };
-        let links = self.broken_links();
+        let links = &self.broken_links;
         add("Link cut", links.iter().filter(|link| link.loss.is_none()).map(describe).collect(), ", ");
         add("Lossy link", links.iter().filter(|link| link.loss.is_some()).map(describe).collect(), ", ");
         for (title, status) in [("Crashed", "crashed"), ("Paused", "paused")] {
             add(title, names(self.rows.iter().filter(|node| node.status == status)), ", ");
         }
-        faults.extend(self.other_faults());
-        faults
-    }
-
-    /// Those of [`faults`](Self::faults) that nodes, sides and links do not show, such as a slow disk.
-    pub fn other_faults(&self) -> Vec<String> {
-        let loss = self.network.iter().find(|option| option.id == "loss" && is_positive(&option.value));
-        let mut faults = Vec::from_iter(loss.map(|loss| format!("The network loses {} of all messages", loss.value)));
-        for fault in &self.active_faults {
-            let is_warning = fault.undo.is_empty() && fault.node.is_empty();
-            let action = parse_action(&fault.words);
-            let is_only_lossy = lossy_link(fault).is_some() && action.settings.len() == 1;
-            if !is_warning && action.verb != "every" && !is_only_lossy {
-                faults.push(format!("In effect: {}", fault.words));
-            }
-        }
+        faults.extend(self.other_faults.iter().cloned());
         faults
     }
 }
@@ -105,7 +96,7 @@ fn names<'a>(nodes: impl Iterator<Item = &'a CardNode>) -> Vec<String> {
 }
 
 /// The sender, the receiver and the loss of a `link` line that sets one.
-fn lossy_link(fault: &CardFault) -> Option<(String, String, String)> {
+fn lossy_link(fault: &ActiveFault) -> Option<(String, String, String)> {
     let action = parse_action(&fault.words);
     let (_, loss) = action.settings.into_iter().find(|(id, value)| id == "loss" && is_positive(value))?;
     (action.verb == "link").then_some((action.subject, action.target, loss))

@@ -1,165 +1,39 @@
-//! Decides what the card of a table shows, for the page and for static figures alike.
+//! Decides what a card shows, for the page and for static figures alike.
 //!
-//! [`plan_card`] makes the decisions: the badge, the sides, the columns, the messages, the requests and the text. It is
-//! all that a protocol's wasm module links, since the page has the frame already. [`table_card`] joins such a plan with
-//! the nodes' state into a [`TableCard`], which can be drawn without a lab.
+//! A [`CardBuilder`] turns a [`CardRequest`] into a [`TableCard`]: plain data, from which the viewer, the SVG and the text
+//! are painted without a lab. A painter decides only what depends on its room, such as how many of the ranked columns fit.
 
-mod assemble;
+mod arrows;
 mod badge;
+mod builder;
 mod columns;
 mod connections;
+mod contrast;
 mod faults;
+mod logs;
 mod model;
 mod past;
+mod request;
+mod ring;
+mod series;
 mod sides;
+mod source;
 #[cfg(test)]
 mod tests;
 
-use serde::Serialize;
+use super::Lab;
+use crate::view::{ActiveFault, Frame, Param};
 
-use super::messages::Styled;
-use super::{Caption, Health, Lab, ShownRequests, Unit};
-use crate::view::{CutLink, Frame};
-
-pub use assemble::{CardSource, table_card};
+pub use arrows::CardArrow;
 pub use badge::{Badge, BadgeKind};
+pub use builder::CardBuilder;
 pub use faults::BrokenLink;
+pub use logs::{EntryChange, LogConflict, LogFocus};
 pub use model::*;
-
-/// How many recent messages a picture chooses from.
-const RECENT_MESSAGES: usize = 40;
-/// How many are searched for those that an author shows.
-const SEARCHED_MESSAGES: usize = 1_000;
-/// With more nodes than this, a picture has no room for messages that the text does not name.
-const MESSAGE_NODES_MAX: usize = 3;
-
-/// The table that a card is wanted for. The default is an ordinary one, with a generated caption.
-#[derive(Clone, Debug, Default)]
-pub struct CardRequest {
-    /// The frame of the table before it.
-    pub since: usize,
-    /// The frame that it shows.
-    pub frame: usize,
-    /// The headline that goes with `text`.
-    pub headline: String,
-    /// An author's or an explanation's text, which replaces the caption.
-    pub text: Option<String>,
-    /// If an author has written this table, the frames of all their tables. Otherwise empty.
-    pub story_frames: Vec<usize>,
-    /// The ids of the messages that the author shows.
-    pub message_ids: Vec<usize>,
-    /// The indices of the columns that an explanation's headline is about.
-    pub own_columns: Vec<usize>,
-    /// The indices of the columns that all tables of its explanation share.
-    pub shared_columns: Vec<usize>,
-    /// Whether it is one of the tables that explain a failure.
-    pub is_explained: bool,
-    /// Whether it is the last of those.
-    pub is_failure: bool,
-    /// Whether the explanation says what should have happened here instead.
-    pub is_turning_point: bool,
-}
-
-impl CardRequest {
-    fn is_written(&self) -> bool {
-        !self.story_frames.is_empty()
-    }
-}
-
-/// What a card shows of its frame.
-#[derive(Clone, Debug, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct CardPlan {
-    /// The frame that changes are marked against. The first table is compared with itself, or every cell would be marked.
-    pub since: usize,
-    /// What sets it apart from ordinary cards.
-    pub badge: Option<Badge>,
-    /// The groups of rows between which no message passes. There is one unless the network is partitioned.
-    pub sides: Vec<Vec<usize>>,
-    /// The cut links, one entry per direction.
-    pub cuts: Vec<CutLink>,
-    /// The indices of its columns, the most important first.
-    pub columns: Vec<usize>,
-    /// This many of those are shown even where they do not fit.
-    pub required: usize,
-    /// Its headline and text, and the messages that they are about.
-    pub caption: Caption,
-    /// Recent messages, of which the picture has those in flight or lost. Empty if the caption has messages.
-    #[cfg_attr(feature = "typescript", ts(type = "Caption['messages']"))]
-    pub messages: Vec<Styled>,
-    /// What has become of the clients' requests.
-    pub requests: Option<ShownRequests>,
-    /// The cluster's health, if the card has to explain it.
-    pub health: Option<Health>,
-}
-
-/// Decides what a card shows. The lab's position is unchanged.
-pub fn plan_card(lab: &mut dyn Lab, request: &CardRequest) -> CardPlan {
-    let shown = lab.neighbour(0, Unit::All);
-    let frame = frame_at(lab, request.frame, request.since);
-    let plan = plan_at(lab, request, &frame);
-    go_to(lab, shown);
-    plan
-}
-
-/// The lab has to be at `frame`, and is left at any frame.
-fn plan_at(lab: &mut dyn Lab, request: &CardRequest, frame: &Frame) -> CardPlan {
-    let mut caption = lab.caption(request.since, frame.frame);
-    let (columns, required) = columns::rank(lab, request, frame, &caption);
-    let health = lab.health(frame.frame).filter(|health| needs_reason(request, &caption, health));
-    if let Some(text) = &request.text {
-        caption.headline.clone_from(&request.headline);
-        caption.text.clone_from(text);
-        caption.messages.clear();
-        caption.events.clear();
-    }
-    let mut messages = Vec::new();
-    if !request.message_ids.is_empty() {
-        caption.messages = lab.styled_messages(SEARCHED_MESSAGES);
-        caption.messages.retain(|(message, _)| request.message_ids.contains(&(message.id as usize)));
-    } else if caption.messages.is_empty() && !request.is_written() {
-        messages = recent_messages(lab, frame);
-        // An older message, such as a refused vote that is still on its way, would be taken for the cause of the step.
-        messages.retain(|(it, _)| !request.is_explained || it.fate == "lost" || it.sent_frame == frame.frame);
-    }
-    let is_first = frame.rows.iter().all(|row| row.status_was == "absent");
-    let cuts = sides::cuts(lab, frame);
-    CardPlan {
-        since: if is_first { frame.frame } else { frame.since },
-        badge: badge::choose(lab, request, frame, caption.highlight.as_ref()),
-        sides: sides::of(&frame.rows, &cuts),
-        cuts,
-        columns,
-        required,
-        caption,
-        messages,
-        requests: lab.requests(request.since, frame.frame),
-        health,
-    }
-}
-
-/// Even a crowded picture has the message that the card's own fault drops.
-fn recent_messages(lab: &mut dyn Lab, frame: &Frame) -> Vec<Styled> {
-    let has_room = frame.in_flight > 0 && frame.rows.len() <= MESSAGE_NODES_MAX;
-    if !has_room && frame.mark != "fault" {
-        return Vec::new();
-    }
-    let mut messages = lab.styled_messages(RECENT_MESSAGES);
-    if !has_room {
-        messages.retain(|(message, _)| message.fate == "lost" && message.fate_frame == Some(frame.frame));
-    }
-    messages
-}
-
-/// Whether a card says why the cluster has stopped working, or what works again. A change of roles, such as a new leader,
-/// says the latter itself.
-fn needs_reason(request: &CardRequest, caption: &Caption, health: &Health) -> bool {
-    let has_stopped = health.status.needs_repair() && health.since_frame > request.since;
-    let recovery = caption.highlight.as_ref().filter(|highlight| highlight.kind == "recovery");
-    let is_unexplained = recovery.is_some_and(|it| it.is_data_lost || !caption.columns.contains(&"role"));
-    !request.is_explained && !request.is_written() && (has_stopped || is_unexplained)
-}
+pub use request::{CardKind, CardRequest, ColumnRequest, Counterpart, ReadColumn};
+pub use ring::{Ring, Seat};
+pub use series::{NewTables, ReplayedTable, TablesRequest, replayed_tables};
+pub use source::{CardSource, table_card};
 
 /// Moves the lab to a frame, and returns it.
 fn frame_at(lab: &mut dyn Lab, frame: usize, since: usize) -> Frame {
@@ -174,4 +48,26 @@ fn go_to(lab: &mut dyn Lab, frame: usize) {
 
 fn is_down(status: &str) -> bool {
     matches!(status, "crashed" | "left")
+}
+
+fn has_failed_cell(frame: &Frame) -> bool {
+    frame.rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_failed)
+}
+
+/// For a card that no lab has built.
+impl TableCard {
+    /// Adds its sides and faults to its rows. `cuts` has the names of a sender and a receiver for each cut direction.
+    pub(crate) fn with_faults(mut self, cuts: &[(&str, &str)], active: &[ActiveFault], network: &[Param]) -> Self {
+        self.sides = sides::of(&self.rows, cuts);
+        self.broken_links = faults::broken_links(&self, cuts, active);
+        self.other_faults = faults::others(active, network);
+        self
+    }
+
+    /// Adds its ring and arrows to its sides and messages.
+    pub(crate) fn with_picture(mut self) -> Self {
+        self.arrows = arrows::choose(&self, CardKind::Table);
+        self.ring = Ring::large(self.rows.len(), 1.0, &self.sides);
+        self
+    }
 }

@@ -1,12 +1,12 @@
 //! A card as plain data, from which it can be drawn without a lab.
 //!
-//! The `view` types hold `&'static str` and cannot be deserialised. These own their text and use the same JSON names, so
-//! the page can put a card together from what a protocol's module has given it.
+//! The `view` types hold `&'static str` and cannot be deserialised. These own their text, so the page can pass a card
+//! from a protocol's module to the one that writes figures.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Badge, is_down};
-use crate::lab::{RequestState, ShownRequests};
+use super::{Badge, BrokenLink, CardArrow, EntryChange, LogFocus, Ring, is_down};
+use crate::lab::{Health, RequestState, ShownRequests};
 use crate::view::{Drawing, SequenceEntry};
 
 /// The tones of the cell that holds a node's role.
@@ -16,41 +16,58 @@ const ROLE_TONES: [&str; 4] = ["leader", "follower", "candidate", "joining"];
 ///
 /// It may come from JSON, so an index may be out of range. The methods leave such items out.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(default, rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct TableCard {
+    /// The branch of its run.
+    pub branch: usize,
     /// The frame that it shows.
     pub frame: usize,
     /// The frame of the table before it.
     pub since: usize,
+    /// The time of its frame.
+    pub time_ms: f64,
     /// Its time or step: `12.40 s`, `Step 3`, `Start`.
     pub when: String,
     /// What sets it apart from ordinary cards.
     pub badge: Option<Badge>,
     /// The nodes that have started.
     pub rows: Vec<CardNode>,
+    /// The names of the nodes that the script names, whether or not they have started.
+    pub cast: Vec<String>,
     /// The number of the node whose step violates an invariant, if no cell shows that.
     pub failing_node: Option<u16>,
     /// The groups of rows between which no message passes. There is one unless the network is partitioned.
     pub sides: Vec<Vec<usize>>,
-    /// All cut links, one entry per direction. [`broken_links`](Self::broken_links) has those to draw.
-    pub cuts: Vec<CardLink>,
-    /// Other faults and workloads. [`faults`](Self::faults) has them in words.
-    pub active_faults: Vec<CardFault>,
-    /// The options of the network.
-    pub network: Vec<CardSetting>,
+    /// The cut and lossy links between nodes that are up, except those that the divide of a partition stands for.
+    pub broken_links: Vec<BrokenLink>,
+    /// The faults that nodes, sides and links do not show, such as a slow disk, each without a full stop.
+    pub other_faults: Vec<String>,
+    /// Where the picture puts the nodes. It has no seats if the card has no picture.
+    pub ring: Ring,
+    /// The tree of a broadcast, root first, if that shows a large cluster better than the ring. Otherwise empty.
+    pub tree: Vec<CardTreeNode>,
     /// The protocol's connections, and the edges of a broadcast's tree.
     pub connections: Vec<CardConnection>,
     /// Whether the text is about `messages`, so that even those that have arrived are drawn.
     pub has_named_messages: bool,
-    /// [`arrows`](Self::arrows) has those to draw.
+    /// The messages that the text is about, or else recent ones.
     pub messages: Vec<CardMessage>,
+    /// Those to draw.
+    pub arrows: Vec<CardArrow>,
+    /// How many messages are in flight.
+    pub in_flight: usize,
     /// All columns, in the order of a row's cells.
     pub columns: Vec<CardColumn>,
     /// The columns to draw, from left to right.
     pub shown: Vec<ShownColumn>,
     /// What precedes an index in the heading of a sequence: `#`, `Block `.
     pub index_prefix: String,
+    /// What a solid entry of a sequence is.
+    pub committed_label: String,
+    /// What an outlined one is.
+    pub pending_label: String,
     /// `None` if the run has no request, and so no card has a line for them.
     pub requests: Option<ShownRequests>,
     /// Without a full stop. It may be empty.
@@ -61,10 +78,16 @@ pub struct TableCard {
     pub text: String,
     /// Lines below the text: the messages of a turning point's step, or why the cluster does not work.
     pub notes: Vec<String>,
+    /// All that has happened since the table before, unless the text is an author's.
+    pub events: Vec<String>,
+    /// How the cluster is, in the live card and in one that has to explain it.
+    #[serde(skip_deserializing)]
+    pub health: Option<Health>,
 }
 
 /// A node and its row.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(default, rename_all = "camelCase")]
 pub struct CardNode {
     /// Its number.
@@ -72,15 +95,43 @@ pub struct CardNode {
     /// Its name.
     pub name: String,
     /// `running`, `paused`, `crashed` or `left`.
+    #[cfg_attr(feature = "typescript", ts(type = "Row['status']"))]
     pub status: String,
     /// The previous status: empty if unchanged, `absent` if the node is new.
+    #[cfg_attr(feature = "typescript", ts(type = "Row['statusWas']"))]
     pub status_was: String,
+    /// Whether the frame's step is this node's.
+    pub acted: bool,
     /// In the order of [`TableCard::columns`].
     pub cells: Vec<CardCell>,
+    /// The timer that the picture draws as a ring.
+    pub timeout: Option<CardTimeout>,
+}
+
+/// A [`Timer`](crate::view::Timer).
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+#[expect(missing_docs, reason = "as in `Timer`")]
+pub struct CardTimeout {
+    pub title: String,
+    pub left_ms: f64,
+    pub total_ms: f64,
+    pub is_held: bool,
+}
+
+/// A node of a tree.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[expect(missing_docs, reason = "as in `TreeNode`")]
+pub struct CardTreeNode {
+    pub name: String,
+    pub parent: Option<String>,
 }
 
 /// A [`Cell`](crate::view::Cell) with its drawings.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(default, rename_all = "camelCase")]
 #[expect(missing_docs, reason = "as in `Cell` and `RowDrawings`")]
 pub struct CardCell {
@@ -90,12 +141,16 @@ pub struct CardCell {
     pub was: Option<String>,
     pub is_changed: bool,
     pub is_failed: bool,
+    /// In a comparison, whether the other side has another text.
+    pub is_different: bool,
     pub drawing: Option<CardDrawing>,
-    pub drawing_was: Option<CardDrawing>,
+    /// Those of a sequence, in the order of their indices.
+    pub changes: Vec<EntryChange>,
 }
 
-/// The fields of all variants of [`Drawing`] that a figure shows. The column's kind says which apply.
+/// The fields of all variants of [`Drawing`]. The column's kind says which apply.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(default)]
 #[expect(missing_docs, reason = "as in `Drawing`")]
 pub struct CardDrawing {
@@ -108,10 +163,13 @@ pub struct CardDrawing {
     pub entries: Vec<CardEntry>,
     pub peer: String,
     pub label: String,
+    pub fields: Vec<u64>,
+    pub read: u64,
 }
 
 /// A [`SequenceEntry`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
 #[expect(missing_docs, reason = "as in `SequenceEntry`")]
 pub struct CardEntry {
@@ -120,52 +178,45 @@ pub struct CardEntry {
     pub is_committed: bool,
 }
 
-/// A column of the protocol.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+/// A column of the protocol, or one that the reader or an explanation has added.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(default, rename_all = "camelCase")]
+#[expect(missing_docs, reason = "as in `ColumnInfo` and `ColumnStyle`")]
 pub struct CardColumn {
-    /// Its heading.
+    pub id: String,
     pub title: String,
-    /// `text`, `role`, `term`, `node`, `nodes`, `tally`, `sequence` or `bytes`.
+    pub help: String,
+    /// `text`, `role`, `term`, `node`, `nodes`, `tally`, `sequence` or `bytes`. A `timer` has no cells, and shows each
+    /// row's timeout.
+    #[cfg_attr(feature = "typescript", ts(type = "CellKind | 'timer'"))]
     pub kind: String,
+    pub is_durable: bool,
+    pub is_detail: bool,
+    pub rank: u8,
+    pub chars: u8,
+    /// Orders the columns from left to right. It is negative for a computed one.
+    pub place: i32,
+    /// What a column of sequences has to show.
+    pub focus: Option<LogFocus>,
 }
 
 /// A column that a card shows if it has room.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(default, rename_all = "camelCase")]
 pub struct ShownColumn {
     /// Its index in [`TableCard::columns`].
     pub index: usize,
     /// With 0 it is always shown. The others are tried in ascending order, and each is shown if it still fits.
     pub rank: usize,
-}
-
-/// One direction of a link.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct CardLink {
-    /// The name of the sender.
-    pub from: String,
-    /// The name of the receiver.
-    pub to: String,
-}
-
-/// An [`ActiveFault`](crate::view::ActiveFault).
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "as in `ActiveFault`")]
-pub struct CardFault {
-    pub words: String,
-    pub undo: String,
-    pub node: String,
-}
-
-/// An option and its value, in script syntax.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "as in `Param`")]
-pub struct CardSetting {
-    pub id: String,
-    pub value: String,
+    /// Whether the reader has added it to a large card, where it takes no room from the others.
+    pub is_added: bool,
 }
 
 /// A line between two nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct CardConnection {
     /// The index of one row.
     pub a: usize,
@@ -177,6 +228,7 @@ pub struct CardConnection {
 
 /// The state of a [`CardConnection`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
 pub enum ConnectionLook {
     /// Both ends have it.
@@ -197,34 +249,38 @@ pub enum ConnectionLook {
 
 /// An [`EnvelopeInfo`](crate::view::EnvelopeInfo) with its style.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(default, rename_all = "camelCase")]
 #[expect(missing_docs, reason = "as in `EnvelopeInfo` and `MessageStyle`")]
 pub struct CardMessage {
+    pub id: f64,
     pub kind: String,
     pub label: String,
+    pub words: String,
     pub from: String,
     pub to: String,
-    /// `in flight`, `waiting`, `delivered` or `lost`.
+    pub sent_frame: usize,
+    pub sent_ms: f64,
+    pub due_ms: Option<f64>,
+    #[cfg_attr(feature = "typescript", ts(type = "Message['fate']"))]
     pub fate: String,
     pub fate_frame: Option<usize>,
-    /// `request`, `reply`, `payload` or `heartbeat`.
+    pub cause: String,
+    #[cfg_attr(feature = "typescript", ts(type = "MessageShape"))]
     pub shape: String,
     pub term: Option<u64>,
 }
 
-/// A message in the picture.
-#[derive(Clone, Debug, PartialEq)]
-pub struct CardArrow<'a> {
-    /// The index of the sender's row.
-    pub from: usize,
-    /// The index of the receiver's row.
-    pub to: usize,
-    /// A word or two: `vote?`, `lost`, `3 lost`. It is empty for routine traffic, which is a dot.
-    pub label: String,
-    /// Whether it never arrives.
-    pub is_lost: bool,
-    /// The message itself.
-    pub message: &'a CardMessage,
+impl CardColumn {
+    /// A column without a style, to the right of all others.
+    pub(super) fn added(id: &str, title: &str, help: &str, kind: &str) -> Self {
+        let [id, title, help, kind] = [id, title, help, kind].map(str::to_owned);
+        Self { id, title, help, kind, place: i32::from(i16::MAX), ..Self::default() }
+    }
+
+    pub(super) fn is_computed(&self) -> bool {
+        self.place < 0
+    }
 }
 
 impl From<Drawing> for CardDrawing {
@@ -237,7 +293,7 @@ impl From<Drawing> for CardDrawing {
             Drawing::Sequence { first, compacted, entries } => {
                 Self { first, compacted, entries: entries.into_iter().map(entry).collect(), ..Self::default() }
             }
-            Drawing::Bytes { peer, label, .. } => Self { peer, label, ..Self::default() },
+            Drawing::Bytes { peer, label, fields, read } => Self { peer, label, fields, read, ..Self::default() },
             _ => Self::default(),
         }
     }
@@ -289,36 +345,6 @@ impl TableCard {
         let up = side.iter().filter(|row| self.rows.get(**row).is_some_and(|node| !node.is_down())).count();
         let all = self.rows.iter().filter(|node| node.status != "left").count();
         format!("{up}{} of {all}", if up < side.len() { " up" } else { "" })
-    }
-
-    /// The messages to draw: those that the text is about, or else those in flight and the last loss on each link. The
-    /// divide of a partition stands for those that it stops.
-    pub fn arrows(&self) -> Vec<CardArrow<'_>> {
-        let since = self.since.min(self.frame.saturating_sub(1));
-        let is_new_loss = |it: &CardMessage| it.fate == "lost" && it.fate_frame.is_some_and(|frame| frame > since);
-        let mut arrows = Vec::new();
-        for (index, message) in self.messages.iter().enumerate() {
-            let (Some(from), Some(to)) = (self.row_of(&message.from), self.row_of(&message.to)) else { continue };
-            let is_lost = message.fate == "lost";
-            if from == to || (self.are_parted(from, to) && (is_lost || message.fate == "in flight")) {
-                continue;
-            }
-            let is_alike = |it: &&CardMessage| is_new_loss(it) && it.from == message.from && it.to == message.to;
-            let losses = |messages: &[CardMessage]| messages.iter().filter(is_alike).count();
-            let label = match (self.has_named_messages, is_lost) {
-                (true, true) if self.messages.len() == 1 => format!("{} lost", message.label),
-                (true, true) => "lost".to_owned(),
-                (true, false) => message.label.clone(),
-                (false, true) if !is_new_loss(message) || losses(&self.messages[index..]) > 1 => continue,
-                (false, true) if losses(&self.messages) > 1 => format!("{} lost", losses(&self.messages)),
-                (false, true) => "lost".to_owned(),
-                (false, false) if message.fate == "delivered" => continue,
-                (false, false) if message.shape == "heartbeat" => String::new(),
-                (false, false) => message.label.clone(),
-            };
-            arrows.push(CardArrow { from, to, label, is_lost, message });
-        }
-        arrows
     }
 
     /// The items of the request line, such as `x=1 ✓ stored`, in the order of `requests`.

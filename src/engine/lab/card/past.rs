@@ -1,12 +1,15 @@
 //! Distinguishes a violation that a card still shows from one that lies in the past.
 //!
 //! An invariant about a run's history stays violated for good, although the nodes may have repaired the damage. So the
-//! marked cells are compared with those that were marked at first. `past-violation.js` does the same for the page's other
-//! views.
+//! marked cells are compared with those that were marked at first. In doubt a violation counts as past, because it is
+//! always true that it has happened.
 
-use super::frame_at;
+use super::{frame_at, go_to};
 use crate::lab::Lab;
 use crate::view::{Cell, Frame, PropertyResult};
+
+/// A frame is replayed from a checkpoint, so this many first frames of violations are remembered.
+const REMEMBERED_MAX: usize = 16;
 
 /// What has become of the cells that showed a violation, from the weakest evidence to the strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -18,14 +21,41 @@ pub(super) enum Evidence {
     Shown,
 }
 
-/// The strongest evidence for any violated property, or `None` if all hold. The lab is left at any frame.
-pub(super) fn evidence(lab: &mut dyn Lab, frame: &Frame) -> Option<Evidence> {
-    frame.properties.iter().filter(|it| it.status == "broken").map(|it| evidence_of(lab, frame, it)).max()
+/// The frames at which the violations of a run began.
+#[derive(Default)]
+pub(super) struct Violations {
+    firsts: Vec<Frame>,
 }
 
-fn evidence_of(lab: &mut dyn Lab, frame: &Frame, violated: &PropertyResult) -> Evidence {
-    let Some(since) = violated.frame.filter(|since| *since < frame.frame) else { return Evidence::Shown };
-    let first = frame_at(lab, since, since);
+impl Violations {
+    /// The id of each violated property, with its evidence. The lab has to be at `frame`, and stays there.
+    pub fn evidence(&mut self, lab: &mut dyn Lab, frame: &Frame) -> Vec<(&'static str, Evidence)> {
+        let mut all = Vec::new();
+        for violated in frame.properties.iter().filter(|it| it.status == "broken") {
+            let evidence = match violated.frame.filter(|since| *since < frame.frame) {
+                Some(since) => evidence_of(self.first(lab, frame, since), frame, violated),
+                None => Evidence::Shown,
+            };
+            all.push((violated.id, evidence));
+        }
+        all
+    }
+
+    fn first(&mut self, lab: &mut dyn Lab, frame: &Frame, since: usize) -> &Frame {
+        let known = self.firsts.iter().position(|it| (it.branch, it.frame) == (frame.branch, since));
+        let place = known.unwrap_or_else(|| {
+            if self.firsts.len() == REMEMBERED_MAX {
+                self.firsts.clear();
+            }
+            self.firsts.push(frame_at(lab, since, since));
+            go_to(lab, frame.frame);
+            self.firsts.len() - 1
+        });
+        &self.firsts[place]
+    }
+}
+
+fn evidence_of(first: &Frame, frame: &Frame, violated: &PropertyResult) -> Evidence {
     // A property that had time to recover is about the present, and so is one that is now violated in another way.
     if !first.properties.iter().any(|it| it.id == violated.id && it.status == "broken" && it.words == violated.words) {
         return Evidence::Shown;

@@ -1,8 +1,8 @@
 //! The sides of a partition, which both the picture and the rows of a card show.
 
-use super::{frame_at, is_down};
+use super::{CardNode, frame_at};
 use crate::lab::{Lab, Unit};
-use crate::view::{CutLink, Frame, Row};
+use crate::view::{CutLink, Frame};
 
 /// A partition that is restated this soon after a node has joined belongs to the same action.
 const JOIN_MS: u64 = 500;
@@ -26,20 +26,23 @@ pub(super) fn cuts(lab: &mut dyn Lab, frame: &Frame) -> Vec<CutLink> {
 
 /// The groups of rows between which no message passes in either direction, in the order of their first rows. A node that
 /// is down joins no two sides, and is on the first that it could reach.
-pub(super) fn of(rows: &[Row], cuts: &[CutLink]) -> Vec<Vec<usize>> {
+pub(super) fn of(rows: &[CardNode], cuts: &[(&str, &str)]) -> Vec<Vec<usize>> {
     let count = rows.len();
+    if cuts.is_empty() {
+        return vec![(0..count).collect()];
+    }
     let row_of = |name: &str| rows.iter().position(|row| row.name == name);
     let mut is_cut = vec![false; count * count];
-    for cut in cuts {
-        if let (Some(from), Some(to)) = (row_of(&cut.from), row_of(&cut.to)) {
+    for (from, to) in cuts {
+        if let (Some(from), Some(to)) = (row_of(from), row_of(to)) {
             is_cut[from * count + to] = true;
         }
     }
-    group(count, &is_cut, &|row| is_down(rows[row].status))
+    group(count, &is_cut, &|row| rows[row].is_down())
 }
 
 /// `is_cut` has a row of `count` receivers for each sender.
-pub(super) fn group(count: usize, is_cut: &[bool], is_down: &dyn Fn(usize) -> bool) -> Vec<Vec<usize>> {
+fn group(count: usize, is_cut: &[bool], is_down: &dyn Fn(usize) -> bool) -> Vec<Vec<usize>> {
     // Each side is named after the row from which it was found. Nodes that are up are tried first.
     let mut seeds = vec![usize::MAX; count];
     for turn in 0..2 * count {

@@ -60,10 +60,10 @@ fn a_story_has_its_authors_words_columns_and_messages() {
     let card = &cards[1];
     assert_eq!([&card.when, &card.headline, &card.text], ["2.10 s", "B cannot commit", "It needs three copies."]);
     assert_eq!(ranked(card), "Log! Role!");
-    assert_eq!(card.arrows().iter().map(|arrow| (arrow.from, arrow.to)).collect::<Vec<_>>(), [(1, 0)]);
+    assert_eq!(card.arrows.iter().map(|arrow| (arrow.from, arrow.to)).collect::<Vec<_>>(), [(1, 0)]);
     assert_eq!(card.request_items(), ["x=2 … at b"]);
     assert!(card.rows[1].is_leader() && card.term_of(&card.rows[1]) == Some(1));
-    assert!(cards[0].arrows().is_empty());
+    assert!(cards[0].arrows.is_empty());
 }
 
 #[test]
@@ -144,15 +144,14 @@ fn a_failure_has_its_badge_and_always_shows_a_failed_column() {
 #[test]
 fn a_usual_column_comes_before_the_other_columns_of_the_headline_except_in_a_failure() {
     let mut lab = played("nodes a b c\nat 100ms force no_leader at a\nrun 2s");
-    let (columns, frame) = (lab.setup().columns, lab.status().frames);
-    let indices = |ids: &[&str]| ids.iter().map(|id| columns.iter().position(|it| it.id == *id).unwrap()).collect();
-    let mut request = CardRequest { frame, own_columns: indices(&["votes", "commit"]), ..CardRequest::default() };
-    let plan = plan_card(lab.as_mut(), &request);
-    let expected: Vec<usize> = indices(&["votes", "role", "log", "term"]);
-    assert!(plan.required == 1 && plan.columns.starts_with(&expected), "{:?}", plan.columns);
-    request.shared_columns = indices(&["log", "store"]);
-    let plan = plan_card(lab.as_mut(), &request);
-    assert_eq!((plan.required, plan.columns), (2, indices(&["votes", "log", "role", "store", "commit", "term"])));
+    let ids = |ids: &[&str]| Vec::from_iter(ids.iter().map(|id| (*id).to_owned()));
+    let mut request = CardRequest { frame: lab.status().frames, ..CardRequest::default() };
+    let mut builder = CardBuilder::new(lab.as_ref());
+    request.columns.own = ids(&["votes", "commit"]);
+    let own = ranked(&builder.card(lab.as_mut(), &request));
+    assert!(own.starts_with("Votes! Role Log Term"), "{own}");
+    request.columns.shared = ids(&["log", "store"]);
+    assert_eq!(ranked(&builder.card(lab.as_mut(), &request)), "Votes! Log! Role Store Commit index Term");
 }
 
 #[test]
@@ -169,6 +168,6 @@ fn indices_from_elsewhere_cause_no_panic() {
     let mut card = written_cards(PARTITION).remove(1);
     card.rows.truncate(1);
     card.columns.clear();
-    assert!(card.arrows().is_empty() && card.broken_links().is_empty() && card.term_of(&card.rows[0]).is_none());
+    assert!(card.term_of(&card.rows[0]).is_none());
     assert_eq!(card.faults().len(), 1);
 }

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::lab::remote_calls::{AHEAD_MAX, POSTS_MAX};
+use crate::lab::session::JUMP_STEPS;
 use crate::remote::read_replies;
 
 /// How a worker misbehaves at one step.
@@ -192,4 +193,19 @@ fn a_match_and_an_action_wait_for_the_frames_before_them() {
     assert_eq!((lab.status().branch, lab.status().notices.len()), (1, 0));
     let fingerprints = |lab: &mut dyn Lab| frames(lab).into_iter().map(|frame| frame.fingerprint).collect::<Vec<_>>();
     assert_eq!(fingerprints(&mut *here(&lab.script())), fingerprints(&mut *lab));
+}
+
+#[test]
+fn a_long_jump_ends_its_workers_and_they_rejoin_at_the_next_stop() {
+    let script = "protocol watercraft\nnodes b c d\nseed 7\nrun 9000s\n";
+    let (mut lab, mut workers) = (ahead(script), Workers::default());
+    lab.spare_workers();
+    let mut alone = open(script, None, false).expect("the script is valid");
+    for (until_ms, hosts) in [(10_000, 3), (8_000_000, 0), (8_010_000, 3)] {
+        workers.run(&mut *lab, until_ms, 100);
+        Workers::default().run(&mut *alone, until_ms, 100);
+        assert_eq!(workers.hosts.len(), hosts, "at {until_ms} ms");
+        assert_eq!((lab.frame(None), lab.status().notices), (alone.frame(None), Vec::new()));
+    }
+    assert!(lab.status().frames > JUMP_STEPS);
 }

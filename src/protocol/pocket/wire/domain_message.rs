@@ -68,13 +68,12 @@ impl DomainMessage {
 
     /// Serializes the message.
     pub fn to_bytes(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).unwrap_or_default()
+        postcard::to_vec(self).unwrap_or_default()
     }
 
     /// Deserializes a message. Returns `None` for invalid or trailing bytes.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
-        let (domain, rest) = postcard::take_from_bytes(bytes).ok()?;
-        rest.is_empty().then_some(domain)
+        postcard::from_bytes_exact(bytes).ok()
     }
 }
 

@@ -42,12 +42,11 @@ pub struct Summary {
 
 impl Summary {
     pub fn to_bytes(&self) -> Vec<u8> {
-        [&PREFIX[..], &postcard::to_allocvec(self).unwrap_or_default()].concat()
+        [&PREFIX[..], &postcard::to_vec(self).unwrap_or_default()].concat()
     }
 
     /// Returns `None` for invalid or trailing bytes.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
-        let (summary, rest) = postcard::take_from_bytes(bytes.strip_prefix(&PREFIX)?).ok()?;
-        rest.is_empty().then_some(summary)
+        postcard::from_bytes_exact(bytes.strip_prefix(&PREFIX)?).ok()
     }
 }

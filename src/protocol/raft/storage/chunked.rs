@@ -86,8 +86,8 @@ mod tests {
             let (mut list, items) = (Chunked::<usize>::default(), Vec::from_iter(0..len));
             (0..pushed).for_each(|item| list.push(item));
             list.truncate(len);
-            let bytes = postcard::to_stdvec(&list).expect("numbers can be serialized");
-            assert_eq!(Ok(&bytes), postcard::to_stdvec(&Vec::from_iter(items.chunks(CHUNK))).as_ref(), "{len}");
+            let bytes = postcard::to_vec(&list).expect("numbers can be serialized");
+            assert_eq!(Ok(&bytes), postcard::to_vec(&Vec::from_iter(items.chunks(CHUNK))).as_ref(), "{len}");
             let mut read: Chunked<usize> = postcard::from_bytes(&bytes).expect("it was just written");
             read.push(len);
             assert!((0..len + 2).all(|index| read.get(index).copied() == (index <= len).then_some(index)), "{len}");

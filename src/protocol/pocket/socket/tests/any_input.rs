@@ -220,7 +220,7 @@ proptest! {
             check(&pair, ACCEPTOR, keeps_first);
         }
         for end in [DIALLER, ACCEPTOR] {
-            let bytes = postcard::to_stdvec(pair.socket(end)).expect("a socket is data");
+            let bytes = postcard::to_vec(pair.socket(end)).expect("a socket is data");
             prop_assert!(postcard::from_bytes::<super::super::Socket>(&bytes).as_ref() == Ok(pair.socket(end)));
         }
     }

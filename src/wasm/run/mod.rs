@@ -1,0 +1,180 @@
+//! One run behind the class `Core`: its cards, its steps and its workers. It is the same for every registry.
+
+mod jobs;
+mod views;
+
+use consensus_lab_engine::lab::card::CardBuilder;
+use consensus_lab_engine::lab::saved::{Replay, Trails};
+use consensus_lab_engine::lab::slice::Slice;
+use consensus_lab_engine::lab::{Diagnostic, Explainer, Lab, Limits, Progress, TableSearch, WorkerCommand};
+use consensus_lab_engine::scenario::provenance::CountedSteps;
+use js_sys::{Array, Uint8Array};
+use wasm_bindgen::prelude::*;
+
+use crate::fields::{Fields, card_request, tables_request};
+use crate::object::{action_error, composed, diagnostic, now_ms, object, set_field, shown};
+
+/// Works on an explanation for so many milliseconds. A module without it does not link the code of the chains.
+type Explain = fn(&mut Option<Explainer>, f64) -> JsValue;
+
+/// The methods of `Core` describe those of the same names.
+pub struct Run {
+    lab: Box<dyn Lab>,
+    cards: CardBuilder,
+    trails: Trails,
+    /// If the script is a counterexample, where its steps begin.
+    steps: Option<CountedSteps>,
+    slice: Slice,
+    /// The number of events that the last `run` processed.
+    taken: usize,
+    replay: Option<Replay>,
+    table_search: Option<TableSearch>,
+    explainer: Option<Explainer>,
+    explain: Option<Explain>,
+}
+
+#[expect(missing_docs, clippy::missing_errors_doc, reason = "as in `Core`")]
+impl Run {
+    pub fn new(lab: Box<dyn Lab>, steps: Option<CountedSteps>, explain: Option<Explain>) -> Self {
+        Self {
+            cards: CardBuilder::new(lab.as_ref()),
+            lab,
+            trails: Trails::default(),
+            steps,
+            slice: Slice::default(),
+            taken: 0,
+            replay: None,
+            table_search: None,
+            explainer: None,
+            explain,
+        }
+    }
+
+    pub fn setup(&self) -> JsValue {
+        let tolerated = Vec::from_iter(["crash", "cut", "drop"].into_iter().filter(|it| self.lab.tolerates(it)));
+        let setup = shown(&self.lab.setup());
+        set_field(&setup, "appearance", shown(&self.lab.appearance()));
+        set_field(&setup, "columns", shown(&self.cards.columns()));
+        set_field(&setup, "roles", shown(&self.lab.roles()));
+        set_field(&setup, "toleratedFaults", shown(&tolerated));
+        set_field(&setup, "requirements", shown(&self.lab.requirements()));
+        set_field(&setup, "explains", self.explain.is_some().into());
+        setup
+    }
+
+    pub fn status(&mut self) -> JsValue {
+        shown(&self.lab.status())
+    }
+
+    pub fn tables(&mut self, request: JsValue) -> JsValue {
+        shown(&self.cards.tables(self.lab.as_mut(), &tables_request(request)))
+    }
+
+    pub fn card(&mut self, request: JsValue) -> JsValue {
+        shown(&self.cards.card(self.lab.as_mut(), &card_request(request)))
+    }
+
+    pub fn seek(&mut self, frame: usize, branch: Option<usize>) -> Result<(), JsValue> {
+        self.lab.seek(frame, branch).map_err(refusal)
+    }
+
+    pub fn enqueue(&mut self, line: &str, at_ms: Option<u64>) -> Result<(), JsValue> {
+        self.lab.enqueue(&composed(line), at_ms).map_err(|error| action_error(&error))
+    }
+
+    pub fn run(&mut self, limits: Limits, slice_ms: Option<f64>) -> Result<String, JsValue> {
+        self.taken = 0;
+        let mut progress = Progress::Events;
+        self.in_slices(slice_ms, &mut |run, size| {
+            progress = run.lab.run(Limits { events_max: size.min(limits.events_max - run.taken), ..limits })?;
+            run.taken += run.lab.taken();
+            let is_over = match progress {
+                Progress::Events => run.taken >= limits.events_max,
+                Progress::Behind => false,
+                _ => true,
+            };
+            Ok((!is_over).then(|| run.lab.taken()))
+        })?;
+        let word = match progress {
+            Progress::Events => "events",
+            Progress::Time => "time",
+            Progress::Quiet => "quiet",
+            Progress::Waiting => "waiting",
+            Progress::Behind => "behind",
+            Progress::Found => "found",
+        };
+        Ok(word.to_owned())
+    }
+
+    pub fn change(&mut self, change: JsValue) -> Result<(), JsValue> {
+        let given = Fields(change);
+        let (lab, text) = (self.lab.as_mut(), given.text("text"));
+        let node = || u16::try_from(given.index("node").unwrap_or(0)).unwrap_or(u16::MAX);
+        match given.text("do").as_str() {
+            "compute" => {
+                lab.compute(&Vec::from_iter(composed(&text).lines())).map_err(refusal)?;
+                self.cards.set_computed(&Vec::from_iter(text.lines()));
+            }
+            "watch" => lab.watch(Some(&composed(&text))).map_err(refusal)?,
+            "unwatch" => lab.watch(None).map_err(refusal)?,
+            "rename" => lab.rename(given.index("branch").unwrap_or(0), &text).map_err(refusal)?,
+            "record" => lab.record(&text).map_err(refusal)?,
+            "notice" => lab.notice(&text),
+            "run-ahead" => lab.run_ahead(),
+            "spare-workers" => lab.spare_workers(),
+            "answer" => {
+                let bytes = given.get("bytes").dyn_ref().map(Uint8Array::to_vec).unwrap_or_default();
+                lab.answer(node(), given.number("ticket").unwrap_or(0.0) as u32, &bytes);
+            }
+            "fail" => lab.failed(node(), &text),
+            "rest" => lab.rest(),
+            other => return Err(unknown("change", other)),
+        }
+        Ok(())
+    }
+
+    pub fn commands(&mut self) -> Array {
+        let commands = Array::new();
+        for command in self.lab.take_commands() {
+            commands.push(&match command {
+                WorkerCommand::Post { node, ticket, bytes } => object([
+                    ("kind", "post".into()),
+                    ("node", node.0.into()),
+                    ("ticket", ticket.into()),
+                    ("bytes", Uint8Array::from(&bytes[..]).into()),
+                ]),
+                WorkerCommand::Stop { node } => object([("kind", "stop".into()), ("node", node.0.into())]),
+            });
+        }
+        commands
+    }
+}
+
+/// Takes a batch size. Returns the amount that it has done, or `None` once it has finished.
+type Batch<'a> = &'a mut dyn FnMut(&mut Run, usize) -> Result<Option<usize>, Diagnostic>;
+
+impl Run {
+    /// Calls `batch` until it has finished or `slice_ms` has elapsed. Without `slice_ms`, calls it once with no limit.
+    fn in_slices(&mut self, slice_ms: Option<f64>, batch: Batch<'_>) -> Result<(), JsValue> {
+        let Some(slice_ms) = slice_ms else { return batch(self, usize::MAX).map(drop).map_err(refusal) };
+        let began_ms = now_ms();
+        let mut before_ms = began_ms;
+        while let Some(done) = batch(self, self.slice.size()).map_err(refusal)? {
+            let after_ms = now_ms();
+            self.slice.took(done, after_ms - before_ms, slice_ms);
+            if after_ms - began_ms >= slice_ms {
+                break;
+            }
+            before_ms = after_ms;
+        }
+        Ok(())
+    }
+}
+
+fn refusal(error: Diagnostic) -> JsValue {
+    diagnostic(&error)
+}
+
+fn unknown(what: &str, name: &str) -> JsValue {
+    refusal(Diagnostic::plain(format!("There is no {what} “{name}”.")))
+}

@@ -1,0 +1,47 @@
+/** The run that an element asks for, with its attributes, properties and children. */
+
+/** @typedef {import('../../run/open.js').Wanted} Wanted */
+
+/**
+ * @param {import('../../element.js').ConsensusLab} host
+ * @param {Pick<Wanted, 'text' | 'plugin' | 'frame' | 'past'>} held - what only the element knows
+ * @param {boolean} isScriptSet - the text is that of the `script` property, and not of a child
+ * @returns {Wanted}
+ */
+export function wantedBy(host, held, isScriptSet) {
+  const { engine, core, scenario, src, rules, startAt } = host;
+  if (!isScriptSet && !src && !scenario && !host.tour && hasLostScript(host, held.text))
+    throw new Error('This figure’s script is missing. The site may have removed it from the page.');
+  return {
+    ...held,
+    scenario,
+    src,
+    core,
+    pluginUrl: host.plugin,
+    allowsLinkCode: host.linkCode,
+    seed: host.seed || null,
+    transport: host.transport || null,
+    engine: engine === 'workers' || engine === 'in-page' ? engine : null,
+    isRealTime: host.realTime,
+    rules,
+    startAt,
+    fragment: host.hash === 'own' && !isScriptSet ? location.hash : '',
+    opener: host.opener,
+  };
+}
+
+/**
+ * Whether the element has had a script that something has removed, emptied or turned into text. It would play the
+ * default cluster in place of its author's.
+ * @param {Element} host
+ * @param {string | null} script - the one among its children
+ */
+function hasLostScript(host, script) {
+  if (script !== null) return script.trim() === '';
+  return host.querySelector('.lab-figure') !== null || /^\s*protocol +\w+\s*$/m.test(host.textContent ?? '');
+}
+
+/** Until the page has been parsed, an element may have only some of its children. */
+export function untilParsed() {
+  return document.readyState === 'loading' && new Promise((go) => document.addEventListener('readystatechange', go));
+}

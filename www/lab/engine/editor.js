@@ -1,0 +1,91 @@
+/**
+ * The editor module: script diagnostics and completion for all protocols, and the figure renderer. The page loads it
+ * when the editor or the export menu is opened.
+ */
+
+import { isAtProtocol } from './script-text.js';
+import { plugins } from '../../../pkg/wasm/protocols.js';
+import load, * as core from '../../../pkg/editor/core.js';
+
+/** @typedef {import('./messages.js').Diagnostic} Diagnostic */
+/** @typedef {import('./messages.js').Completion} Completion */
+/** A custom core's URL, a plug-in, or empty. @typedef {import('./messages.js').Setup['core']} Custom */
+
+const MODULE = new URL('../../../pkg/editor/core_bg.wasm', import.meta.url);
+
+/** @type {Promise<unknown> | undefined} */
+let loaded;
+
+/**
+ * Calls the editor module, loading it on first use. A crashed instance is reset, and a failed load is retried.
+ * @template T
+ * @param {() => T} question
+ */
+async function ask(question) {
+  loaded ??= load({ module_or_path: MODULE });
+  await loaded.catch((error) => {
+    loaded = undefined;
+    throw error;
+  });
+  try {
+    return question();
+  } catch (error) {
+    core.__wbg_reset_state();
+    throw error;
+  }
+}
+
+/**
+ * Calls the custom core or the plug-in if it handles the script, and otherwise the editor module.
+ * @template T
+ * @param {string} script
+ * @param {Custom} url
+ * @param {(editor: Pick<typeof core, 'diagnose' | 'complete'>) => T} question
+ */
+async function askAbout(script, url, question) {
+  const glue = await import('./lab.js').then(({ customGlueFor }) => customGlueFor(script, url));
+  return glue ? question(glue) : ask(() => question(core));
+}
+
+/**
+ * Returns a script's errors and warnings.
+ * @param {string} script
+ * @param {Custom} [url]
+ */
+export async function diagnose(script, url = '') {
+  // Normalize so that an accented letter counts as one column, however it was typed.
+  /** @type {Diagnostic[]} */
+  const all = await askAbout(script, url, (editor) => editor.diagnose(script.normalize('NFC')));
+  const { withShipped } = await import('./lab.js');
+  return Promise.all(all.map(withShipped));
+}
+
+/**
+ * Returns completions for the word that ends at a position. `line` and `column` are 1-based.
+ * @param {string} script
+ * @param {number} line
+ * @param {number} column
+ * @param {Custom} [url]
+ */
+export async function complete(script, line, column, url = '') {
+  /** @type {Completion[]} */
+  const offers = await askAbout(script, url, (editor) => editor.complete(script, line, column));
+  // No module lists the shipped plug-ins beside its own protocols.
+  const isProtocol = isAtProtocol(script, line, column);
+  const others = plugins.filter(({ key }) => isProtocol && offers.every(({ word }) => word !== key));
+  return [...offers, ...others.map(({ key, title }) => ({ word: key, help: title, insert: key }))];
+}
+
+/**
+ * @typedef {Pick<typeof core, 'tableHtml' | 'pictureSvg' |
+ *   'spaceTimeSvg' | 'cardsSvg' | 'cardsHtml' | 'cardsMarkdown'>} Renderer
+ */
+
+/**
+ * Calls the figure renderer, Rust's `lab::figure`.
+ * @template T
+ * @param {(renderer: Renderer) => T} use
+ */
+export function render(use) {
+  return ask(() => use(core));
+}
