@@ -33,7 +33,7 @@ test('every documented member of the element exists', () => {
     'element/shell/reflect.js',
     'element/stage.js',
   ];
-  const eventLiterals = code.flatMap((file) => read(`www/lab/${file}`).match(/'lab-[a-z]+'/g) ?? []);
+  const eventLiterals = code.flatMap((file) => read(`www/lab/${file}`).match(/(?<!class: )'lab-[a-z]+'/g) ?? []);
   const heard = [...new Set(eventLiterals.map((name) => name.slice(1, -1)))]
     .filter((name) => name !== 'lab-address')
     .sort();
