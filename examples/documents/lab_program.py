@@ -13,9 +13,6 @@ from functools import cache
 from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parent.parent
-# What the element may load.
-ASSETS = ("*.js", "*.json", "*.css", "*.txt", "LICENSE-*",
-          "checker/*", "plugin*/*", "previews/**/*", "runtime/**/*", "wasm/**/*")
 
 
 class RenderError(Exception):
@@ -29,25 +26,29 @@ class Rendered:
     warnings: list[str]
 
 
-def assets() -> list[Path]:
-    """The element's files, relative to the package."""
-    found = (file for pattern in ASSETS for file in PACKAGE.glob(pattern))
-    unused = ("*.d.ts", "only-*.js", "consensus-lab.js", "package.json", "custom-elements.json")
-    return [file.relative_to(PACKAGE) for file in found if file.is_file() and not any(map(file.match, unused))]
+def command(*args: str) -> list[str]:
+    node = shutil.which("node")
+    if node is None:
+        raise RenderError("consensus-lab needs Node.js, which was not found.")
+    return [node, str(PACKAGE / "bin" / "consensus-lab.js"), *args]
+
+
+def copy_files(site: Path, folder: Path) -> None:
+    """Copies what the labs in the pages of a built site load."""
+    done = subprocess.run(command("copy", str(site), str(folder)), capture_output=True, encoding="utf-8", check=False)
+    if done.returncode != 0:
+        raise RenderError(done.stderr.strip())
 
 
 class Program:
     """`consensus-lab render --blocks --stream`, which answers a line with a line, and ends after an error."""
 
     def __init__(self, project: Path) -> None:
-        node = shutil.which("node")
-        if node is None:
-            raise RenderError("consensus-lab needs Node.js, which was not found.")
         # A pipe could fill up while nobody reads it.
         self.errors = tempfile.TemporaryFile()
-        command = [node, str(PACKAGE / "bin" / "consensus-lab.js"), "render", "--blocks", "--stream", "-"]
+        args = command("render", "--blocks", "--stream", "-")
         pipe = subprocess.PIPE
-        self.process = subprocess.Popen(command, cwd=project, stdin=pipe, stdout=pipe, stderr=self.errors)
+        self.process = subprocess.Popen(args, cwd=project, stdin=pipe, stdout=pipe, stderr=self.errors)
         atexit.register(self.process.kill)
 
     def ask(self, request: dict) -> dict:

@@ -1,6 +1,8 @@
-// `consensus-lab/markdown`: renders each fenced block of the language consensus-lab for remark, markdown-it and Astro.
+// `consensus-lab/markdown`: renders each fenced block of the language consensus-lab for remark and markdown-it, and
+// adds that to VitePress, Docusaurus and Astro.
 // markdown.d.ts documents the exports. Sites may have a copy of this file, so it imports only Node's own modules.
 
+import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -290,6 +292,71 @@ export function markdownItLab(md) {
   };
 }
 
+/** Copies the files that the labs of a built site load into its folder consensus-lab. @param {string} site */
+function copyFiles(site) {
+  const [program, ...args] = findProgram(site);
+  const copy = [...args, 'copy', site, path.join(site, LANGUAGE)];
+  const { status, stderr, error } = spawnSync(program, copy, { encoding: 'utf8' });
+  if (status !== 0) throw error ?? new Error(stderr.trim());
+}
+
+/** The address of a copied file. @param {string} base - the site's path on its server @param {string} file */
+const addressOf = (base, file) => `${base.replace(/\/$/, '')}/${LANGUAGE}/${file}`;
+
+/** The tags that load the copied files. @param {string} base @returns {[string, Record<string, string>][]} */
+const headTags = (base) => [
+  ['link', { rel: 'stylesheet', href: addressOf(base, 'embed.css') }],
+  ['script', { type: 'module', src: addressOf(base, 'element.js') }],
+];
+
+/** A development server has no built pages to read, so it takes all files from the package. */
+const sourceFiles = () =>
+  ['element.js', 'embed.css'].map((file) => fileURLToPath(new URL(`../${file}`, import.meta.url)));
+
+/** @param {any} [config] - VitePress's */
+export function vitePressLab(config = {}) {
+  const { markdown = {}, vite = {}, transformHead, buildEnd } = config;
+  const inDevelopment = {
+    name: LANGUAGE,
+    apply: 'serve',
+    /** @param {string} code @param {string} id */
+    transform(code, id) {
+      if (!id.includes('/vitepress/dist/client/app/index.js')) return null;
+      return `${code}\n${sourceFiles()
+        .map((file) => `import ${JSON.stringify(file)};`)
+        .join('')}`;
+    },
+  };
+  return {
+    ...config,
+    markdown: {
+      ...markdown,
+      config(/** @type {any} */ md) {
+        md.use(markdownItLab);
+        return markdown.config?.(md);
+      },
+    },
+    vite: { ...vite, plugins: [inDevelopment, ...(vite.plugins ?? [])] },
+    async transformHead(/** @type {{siteData: {base: string}}} */ context) {
+      return [...headTags(context.siteData.base), ...((await transformHead?.(context)) ?? [])];
+    },
+    buildEnd(/** @type {{outDir: string}} */ site) {
+      copyFiles(site.outDir);
+      return buildEnd?.(site);
+    },
+  };
+}
+
+/** @param {{baseUrl: string}} context */
+export function docusaurusLab({ baseUrl }) {
+  if (process.env['NODE_ENV'] !== 'production') return { name: LANGUAGE, getClientModules: sourceFiles };
+  return {
+    name: LANGUAGE,
+    injectHtmlTags: () => ({ headTags: headTags(baseUrl).map(([tagName, attributes]) => ({ tagName, attributes })) }),
+    postBuild: (/** @type {{outDir: string}} */ { outDir }) => copyFiles(outDir),
+  };
+}
+
 /**
  * The plugins for Astro's two Markdown processors, remark and Sätteri.
  * @param {(error: unknown) => void} onError - is called before the error is thrown
@@ -335,9 +402,13 @@ function astroPlugins(onError) {
 export function astroLab() {
   /** @type {unknown} */
   let firstError;
+  let isStatic = false;
   const hooks = {
-    /** @param {{config: any, updateConfig: (more: object) => void, injectScript: (...args: string[]) => void}} astro */
-    'astro:config:setup'({ config, updateConfig, injectScript }) {
+    /**
+     * @param {{config: any, command: string, updateConfig: (more: object) => void,
+     *   injectScript: (...args: string[]) => void}} astro
+     */
+    'astro:config:setup'({ config, command, updateConfig, injectScript }) {
       const { remark, satteri } = astroPlugins((error) => (firstError ??= error));
       const { processor } = config.markdown;
       if (!processor) updateConfig({ markdown: { remarkPlugins: [remark] } });
@@ -346,13 +417,20 @@ export function astroLab() {
       else throw new Error(`consensus-lab needs the Markdown processor unified or satteri, not ${processor.name}.`);
       // Before Vite 8, pre-bundling separates the element from its wasm modules.
       updateConfig({ vite: { optimizeDeps: { exclude: ['consensus-lab'] } } });
-      injectScript('page', "import 'consensus-lab';");
+      // Pages that a server renders on demand cannot be read at build time, so all files are bundled for them.
+      isStatic = command === 'build' && !config.adapter;
+      if (isStatic) injectScript('head-inline', `import(${JSON.stringify(addressOf(config.base, 'element.js'))});`);
+      else injectScript('page', "import 'consensus-lab';");
       // In Astro 7 this does not reach the pages of other integrations, such as Starlight's.
       injectScript('page-ssr', "import 'consensus-lab/embed.css';");
     },
     // Astro 5 only logs an error in a content collection, and would publish the page empty.
     'astro:build:start'() {
       if (firstError) throw firstError;
+    },
+    /** @param {{dir: URL}} astro */
+    'astro:build:done'({ dir }) {
+      if (isStatic) copyFiles(fileURLToPath(dir));
     },
   };
   return { name: LANGUAGE, hooks };

@@ -13,14 +13,13 @@ from collections.abc import Callable
 from difflib import SequenceMatcher
 from pathlib import Path
 
-from lab_program import PACKAGE, RenderError, assets, render
+from lab_program import RenderError, copy_files, render
 from markdown import Markdown
 from markdown.extensions import Extension
 from markdown.preprocessors import Preprocessor
 from mkdocs.config.config_options import ExtraScriptValue
 from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.exceptions import PluginError
-from mkdocs.structure.files import File, Files
 from mkdocs.structure.pages import Page
 from mkdocs.utils.meta import get_data
 
@@ -124,10 +123,11 @@ def on_config(config: MkDocsConfig) -> None:
     config.extra_css.insert(0, "assets/consensus-lab/embed.css")
 
 
-def on_files(files: Files, config: MkDocsConfig) -> None:
-    for file in assets():
-        address = f"assets/consensus-lab/{file.as_posix()}"
-        files.append(File.generated(config, address, abs_src_path=str(PACKAGE / file)))
+def on_post_build(config: MkDocsConfig) -> None:
+    try:
+        copy_files(Path(config.site_dir), Path(config.site_dir, "assets", "consensus-lab"))
+    except RenderError as error:
+        raise PluginError(str(error)) from None
 
 
 def on_page_markdown(markdown: str, page: Page, **_: object) -> str:

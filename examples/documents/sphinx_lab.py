@@ -10,12 +10,11 @@ Install the npm package consensus-lab beside conf.py, and write there:
 """
 
 import re
-import shutil
 from pathlib import Path
 
 from docutils import nodes
 from docutils.parsers.rst import directives
-from lab_program import PACKAGE, RenderError, assets, render
+from lab_program import RenderError, copy_files, render
 from sphinx.application import Sphinx
 from sphinx.config import Config
 from sphinx.errors import ExtensionError
@@ -107,10 +106,10 @@ def accept_fences(_app: Sphinx, config: Config) -> None:
 def copy_assets(app: Sphinx, error: Exception | None) -> None:
     if error or app.builder.format != "html":
         return
-    for file in assets():
-        copy = Path(app.outdir, "_static", NAME, file)
-        copy.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(PACKAGE / file, copy)
+    try:
+        copy_files(Path(app.outdir), Path(app.outdir, "_static", NAME))
+    except RenderError as failure:
+        raise ExtensionError(str(failure)) from None
 
 
 def setup(app: Sphinx) -> dict:

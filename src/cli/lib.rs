@@ -101,6 +101,13 @@ enum Command {
     Mdbook(render::Book),
     Sweep(sweep::Sweep),
     Merge(merge::Merge),
+    /// Copy the files that the labs of a built site load into that site (only in the npm package)
+    Copy {
+        /// The folder with the site's HTML pages
+        site: String,
+        /// Where the pages expect element.js and embed.css
+        folder: String,
+    },
     /// Write .br and .gz copies of a folder's scripts and modules (only in the npm package)
     Compress {
         /// The folder, with its subfolders
@@ -164,7 +171,10 @@ impl Command {
             Self::Sweep(command) => command.execute(cx, out),
             Self::Merge(command) => command.execute(out),
             Self::New(command) => command.execute(&cx.built_in, plugins, out),
-            // The npm package's launcher handles `compress` and `serve` before this program starts.
+            // The npm package's launcher handles these before this program starts.
+            Self::Copy { site, folder } => Err(CallError::Usage(format!(
+                "Only the npm package has this command: npx consensus-lab copy {site} {folder}"
+            ))),
             Self::Compress { folder } => Err(CallError::Usage(format!(
                 "Only the npm package has this command: npx consensus-lab compress {folder}"
             ))),

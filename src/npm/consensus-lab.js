@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// `npx consensus-lab`. `serve` and `compress` are JavaScript; every other command is the Rust program, built for WASI.
+// `npx consensus-lab`. `serve`, `copy` and `compress` are JavaScript; the other commands are the Rust program, for WASI.
 
 import { UsageError } from './usage-error.js';
 
@@ -10,6 +10,9 @@ try {
   if (args[0] === 'serve' && !isHelp) {
     const { serveLab } = await import('./serve.js');
     await serveLab(args.slice(1));
+  } else if (args[0] === 'copy') {
+    const { copyIntoSite } = await import('./copy.js');
+    await copyIntoSite(args.slice(1), isHelp);
   } else if (args[0] === 'compress') {
     const { compressFolder } = await import('./compress.js');
     await compressFolder(args.slice(1), isHelp);

@@ -1,6 +1,7 @@
 // The worker thread of program.js: instantiates the module, runs it, and exits with its status.
 
-import { readFileSync, writeSync } from 'node:fs';
+import { once } from 'node:events';
+import { writeSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { isatty } from 'node:tty';
@@ -17,8 +18,10 @@ const PANIC_STATUS = 101;
 const QUICKJS = fileURLToPath(new URL('../plugin/quickjs.wasm', import.meta.url));
 
 const data = /** @type {import('./program.js').ProgramData} */ (workerData);
-const { module: file, args, columns, isDone, isInterrupted, lane } = data;
-const module = new WebAssembly.Module(readFileSync(file));
+const { file, args, columns, isDone, isInterrupted, lane } = data;
+/** @type {WebAssembly.Module} */
+const module =
+  data.module ?? (await once(/** @type {import('node:worker_threads').MessagePort} */ (parentPort), 'message'))[0];
 const environment = {
   CONSENSUS_LAB_QUICKJS: QUICKJS,
   CONSENSUS_LAB_SEPARATOR: path.sep,
@@ -62,7 +65,7 @@ const instance = new WebAssembly.Instance(module, {
   consensus_lab_plugins: pluginImports(memory),
   consensus_lab_processes: processImports(memory),
   consensus_lab_trusted: trustedImports(memory),
-  consensus_lab_lanes: laneImports(data, memory, () => !host.hasReadStream),
+  consensus_lab_lanes: laneImports({ ...data, module }, memory, () => !host.hasReadStream),
 });
 
 try {

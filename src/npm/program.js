@@ -2,13 +2,18 @@
 // receive Ctrl-C.
 
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
+import { brotliDecompressSync } from 'node:zlib';
 import { requireBuilt } from './usage-error.js';
 
-const MODULE = fileURLToPath(new URL('consensus-lab.wasm', import.meta.url));
+const MODULE = fileURLToPath(new URL('consensus-lab.wasm.brotli', import.meta.url));
+
+/** About the size of the unpacked module, so that it is unpacked in one piece. */
+const MODULE_BYTES = 8 << 20;
 
 /** A native main thread has 8 MB. Frames of unoptimised WebAssembly are larger. */
 const STACK_MB = 32;
@@ -21,7 +26,8 @@ const TIERING_BUDGET = 200_000_000;
 
 /**
  * @typedef {object} ProgramData
- * @property {string} module  path of the WebAssembly module
+ * @property {string} file  path of the packed module
+ * @property {WebAssembly.Module} [module]  the first instance gets it in a message instead
  * @property {string[]} args
  * @property {string} columns  the terminal's width; empty for a pipe
  * @property {Int32Array} isDone  a shared flag: the main thread has carried out the last request
@@ -47,12 +53,14 @@ export async function runProgram(args) {
   // Touching `process.stdout` would make a pipe non-blocking.
   const columns = isatty(1) ? String(process.stdout.columns) : '';
   const worker = new Worker(new URL('program-worker.js', import.meta.url), {
-    workerData: /** @satisfies {ProgramData} */ ({ module: MODULE, args, columns, isDone, isInterrupted }),
+    workerData: /** @satisfies {ProgramData} */ ({ file: MODULE, args, columns, isDone, isInterrupted }),
     resourceLimits: { stackSizeMb: STACK_MB },
     // The program writes to the file descriptors itself. Forwarding the worker's streams would make them non-blocking.
     stdout: true,
     stderr: true,
   });
+  // While the thread is starting.
+  worker.postMessage(new WebAssembly.Module(brotliDecompressSync(readFileSync(MODULE), { chunkSize: MODULE_BYTES })));
   // Ctrl-C kills the process until the program asks to catch it, as it does natively.
   const interrupt = () => Atomics.store(isInterrupted, 0, 1);
   const done = () => {

@@ -1,6 +1,7 @@
 /**
  * The shell of `<consensus-lab>`. It handles attributes, and loads the rest of the lab once the element is near the
- * viewport. Disconnecting the element stops everything that connecting it started.
+ * viewport. If it has finished cards, it shows those until the lab is asked for. Disconnecting the element stops
+ * everything that connecting it started.
  */
 
 import { ATTRIBUTES, observed, put, upgradeProperties, withProperties } from './element/shell/attributes.js';
@@ -58,11 +59,12 @@ function showShell(root, ...parts) {
 /** Lets the module be imported where there is no DOM, such as on a server. */
 const Base = globalThis.HTMLElement ?? /** @type {typeof HTMLElement} */ (/** @type {unknown} */ (class {}));
 
-/** Whether any lab on this page has been rendered. Later ones load too quickly to need a preview. */
-let hasDrawn = false;
-
 /** @template T @param {Promise<T>} code */
 const loaded = (code) => withTimeout(code, 'The lab could not be loaded.');
+
+/** Until the page has been parsed, an element may have only some of its children. */
+const untilParsed = () =>
+  document.readyState === 'loading' && new Promise((go) => document.addEventListener('readystatechange', go));
 
 async function loadStage() {
   const { createStage, loadStyle } = await import('./element/stage.js');
@@ -86,6 +88,14 @@ export class ConsensusLab extends withProperties(Base) {
   #run = null;
   /** Whether a run was requested since the element was connected, by scrolling into view or by a method call. */
   #isRequested = false;
+  /**
+   * Whether finished cards stand in for the lab. It is decided once for each connection, and is `false` as soon as a script
+   * waits for the lab.
+   * @type {Promise<boolean> | false | null}
+   */
+  #hasCards = null;
+  /** Removes those cards or their controls. @type {AbortController | null} */
+  #cards = null;
   #isStale = false;
   /** @type {Stage | null} */
   #stage = null;
@@ -109,23 +119,20 @@ export class ConsensusLab extends withProperties(Base) {
 
   connectedCallback() {
     if (this.#connection) return;
-    const connection = new AbortController();
-    this.#connection = connection;
-    const watch = new IntersectionObserver((entries) => this.#onProximity(entries.at(-1)?.isIntersecting ?? false), {
-      rootMargin: OPEN_MARGIN,
-    });
-    const prefetch = new IntersectionObserver(
-      (entries) => entries.at(-1)?.isIntersecting && !this.#run && this.#load(),
-      {
-        rootMargin: PREFETCH_MARGIN,
-      },
-    );
-    watch.observe(this);
-    prefetch.observe(this);
-    connection.signal.addEventListener('abort', () => {
-      watch.disconnect();
-      prefetch.disconnect();
-      clearTimeout(this.#idleTimer);
+    this.#connection = new AbortController();
+    const { signal } = this.#connection;
+    /** @param {string} rootMargin @param {(isWithin: boolean) => unknown} report */
+    const watch = (rootMargin, report) => {
+      const observer = new IntersectionObserver((entries) => report(entries.at(-1)?.isIntersecting ?? false), {
+        rootMargin,
+      });
+      observer.observe(this);
+      signal.addEventListener('abort', () => observer.disconnect());
+    };
+    watch(OPEN_MARGIN, (isNear) => this.#onProximity(isNear));
+    // A built figure gets its controls wherever it is, so that the keyboard can reach them.
+    watch(PREFETCH_MARGIN, (isNear) => {
+      if (isNear || this.querySelector('.lab-controls')) void this.#unlessCards(() => this.#run ?? this.#load());
     });
     const onHash = (/** @type {HashChangeEvent} */ { newURL }) => {
       if (this.hash !== 'own' || this.hidden) return;
@@ -138,18 +145,41 @@ export class ConsensusLab extends withProperties(Base) {
       if (/^#v\d*(\.|$)/.test(location.hash)) this.#script = null;
       this.#reopen();
     };
-    window.addEventListener('hashchange', onHash, { signal: connection.signal });
+    window.addEventListener('hashchange', onHash, { signal });
   }
 
   /** @param {boolean} isNear - whether the element is near the viewport */
   #onProximity(isNear) {
     clearTimeout(this.#idleTimer);
     if (isNear) {
-      void this.#open();
+      void this.#unlessCards(() => this.#open());
       this.#stage?.wake();
     } else if (this.#run) {
       this.#idleTimer = setTimeout(() => void this.#stage?.rest(), IDLE_MS);
     }
+  }
+
+  /** @param {() => unknown} go - called unless the element shows finished cards */
+  async #unlessCards(go) {
+    // If the cards cannot be loaded, the lab is tried, which reports its errors.
+    this.#hasCards ??= this.controls !== 'full' && this.#showCards().catch(() => false);
+    if (!(await this.#hasCards)) go();
+  }
+
+  /** Shows a built figure with its controls, or the cards of a story. Resolves with whether there are any. */
+  async #showCards() {
+    await untilParsed();
+    const mayHaveCards = this.querySelector('.lab-controls') || (this.scenario && this.view === 'over-time');
+    if (!mayHaveCards || !this.#hasCards || this.#run || this.#script !== null) return false;
+    this.#cards = new AbortController();
+    const { signal } = this.#cards;
+    const { showFinishedCards } = await import('./element/shell/finished-cards.js');
+    return showFinishedCards(this, signal);
+  }
+
+  /** A script has asked for something that finished cards cannot do. */
+  #leaveCards() {
+    if (this.#cards && !this.#isRequested) void this.#open();
   }
 
   disconnectedCallback() {
@@ -158,12 +188,16 @@ export class ConsensusLab extends withProperties(Base) {
       if (this.isConnected) return;
       this.#connection?.abort();
       this.#connection = null;
+      clearTimeout(this.#idleTimer);
       this.#isRequested = false;
+      this.#hasCards = null;
+      this.#cards?.abort();
+      this.#cards = null;
       const reason = new DOMException('The element was removed.', 'AbortError');
       this.#end(reason);
       this.#ready.reject(reason);
       this.#ready = deferred();
-      showShell(/** @type {ShadowRoot} */ (this.shadowRoot));
+      this.#showShell();
     });
   }
 
@@ -188,18 +222,19 @@ export class ConsensusLab extends withProperties(Base) {
     } else {
       this.#stage?.configure(name);
     }
+    this.#leaveCards();
   }
 
   /** Reopens the run in a microtask, which batches properties that a framework sets one at a time. */
   #reopen() {
-    if (!this.#isRequested || this.#isStale) return;
+    if (!this.#isRequested) return this.#leaveCards();
+    if (this.#isStale) return;
     this.#isStale = true;
     this.#resetReady();
     queueMicrotask(() => {
       this.#isStale = false;
       if (!this.#isRequested) return;
-      this.#end(new DOMException('The run was replaced by another one.', 'AbortError'));
-      if (this.shadowRoot?.querySelector('.preview')) showShell(this.shadowRoot);
+      this.#end();
       void this.#open();
     });
   }
@@ -209,8 +244,7 @@ export class ConsensusLab extends withProperties(Base) {
     if (this.#ready.isSettled) this.#ready = deferred();
   }
 
-  /** @param {DOMException} reason */
-  #end(reason) {
+  #end(reason = new DOMException('The run was replaced by another one.', 'AbortError')) {
     this.#run?.abort(reason);
     this.#run = null;
     this.#stage = null;
@@ -245,17 +279,14 @@ export class ConsensusLab extends withProperties(Base) {
 
   /** @param {AbortSignal} signal */
   async #build(signal) {
-    const { openRun, showOpened, showPrerendered, untilParsed, wantedBy } = await loaded(this.#load());
+    const { openRun, wantedBy } = await loaded(this.#load());
     await untilParsed();
     signal.throwIfAborted();
-    const isPlain = this.#isPlain();
     const options = this.#options(wantedBy);
-    if (isPlain && !this.frames && !this.realTime) void showPrerendered(this, options.wanted, signal);
     const opened = await openRun(this, options, (stop) => this.#showProgress(stop), signal);
-    if (isPlain && !hasDrawn) await showOpened(this, opened.lab, signal);
     const { createStage, sheet } = await loaded(loadStage());
     signal.throwIfAborted();
-    hasDrawn = true;
+    this.#cards?.abort();
     // Attributes may have changed during loading.
     const root = /** @type {ShadowRoot} */ (this.shadowRoot);
     root.adoptedStyleSheets = [sheet];
@@ -268,14 +299,13 @@ export class ConsensusLab extends withProperties(Base) {
     return stage;
   }
 
-  /** Prefetches what the run needs. The rendering code comes last, so a slow connection shows the preview sooner. */
+  /** Prefetches what the run needs. The rendering code comes last, so that it arrives while the run is opening. */
   #load() {
     const core = this.#isPlain() && prefetchCore(this.#text(), this);
     const opening = import('./element/shell/open-run.js');
-    const engine = this.#opener ?? import('./engine/lab.js');
     const staging = Promise.allSettled([core]).then(loadStage);
     // Errors are reported where these promises are awaited.
-    void Promise.allSettled([opening, engine, staging]);
+    void Promise.allSettled([opening, staging]);
     return opening;
   }
 
@@ -301,7 +331,7 @@ export class ConsensusLab extends withProperties(Base) {
    */
   #showError(error, actions = error instanceof EngineError ? [{ words: 'Try again', go: () => this.#restart() }] : []) {
     const { panel, words } = errorPanel(error, actions);
-    this.#showPanel(panel);
+    this.#showShell(panel);
     this.#emit('lab-error', { message: words, detail: /** @type {any} */ (error)?.detail ?? null });
   }
 
@@ -310,34 +340,32 @@ export class ConsensusLab extends withProperties(Base) {
     this.dispatchEvent(new CustomEvent(type, { detail, bubbles: true, composed: true }));
   }
 
-  /** @param {HTMLElement} panel - shown above the element's children */
-  #showPanel(panel) {
-    showShell(/** @type {ShadowRoot} */ (this.shadowRoot), panel);
+  /** Replaces the lab by the element's children. @param {...HTMLElement} panels - shown above them */
+  #showShell(...panels) {
+    showShell(/** @type {ShadowRoot} */ (this.shadowRoot), ...panels);
   }
 
   #restart() {
-    this.#end(new DOMException('The run was replaced by another one.', 'AbortError'));
-    showShell(/** @type {ShadowRoot} */ (this.shadowRoot));
+    this.#end();
+    this.#showShell();
     void this.#open();
   }
 
   /**
    * Reports a crashed core, and offers to resume from the last known frame in a new one.
    * @param {EngineError} broken
-   * @param {import('./run/saved/record.js').Record} record
+   * @param {import('./run/open.js').Past} past
+   * @param {number} frame
    */
-  #offerRecovery(broken, record) {
-    const refuse = (/** @type {string} */ reason) => {
-      throw new EngineError('The run could not be restored.', reason);
-    };
+  #offerRecovery(broken, past, frame) {
     const resume = () => {
-      this.past = { record: Promise.resolve(record), refuse };
+      this.#past = past;
       this.#restart();
     };
     this.#end(new DOMException('The core crashed.', 'AbortError'));
     this.#resetReady();
     this.#showError(broken, [
-      { words: `Resume from step ${record.frame}`, go: resume },
+      { words: `Resume from step ${frame}`, go: resume },
       { words: 'Start over', go: () => this.#restart() },
     ]);
   }
@@ -345,7 +373,7 @@ export class ConsensusLab extends withProperties(Base) {
   /** @param {import('./element/shell/error-panel.js').PanelAction} stop */
   #showProgress(stop) {
     const panel = panelOf('status', '', [stop]);
-    this.#showPanel(panel);
+    this.#showShell(panel);
     return panel;
   }
 
@@ -359,7 +387,7 @@ export class ConsensusLab extends withProperties(Base) {
     this.#past = null;
     return {
       wanted: wantedBy(this, held, this.#script !== null),
-      onBroken: (broken, record) => this.#offerRecovery(broken, record),
+      onBroken: (...crash) => this.#offerRecovery(...crash),
       tour: this.tour,
       frames: this.frames,
       reopen: () => this.#reopen(),
@@ -406,8 +434,10 @@ export class ConsensusLab extends withProperties(Base) {
     this.#reopen();
   }
 
-  /** Resolves with the lab once it is open. */
+  /** Resolves with the lab once it is open. Reading this asks for the lab in place of finished cards. */
   get ready() {
+    this.#hasCards = false;
+    this.#leaveCards();
     return this.#ready.promise;
   }
 
@@ -465,10 +495,7 @@ export class ConsensusLab extends withProperties(Base) {
 
   /** Whether each rule is enabled at the current frame, by rule id. @returns {Record<string, boolean>} */
   get rulesNow() {
-    const { lab } = this;
-    if (!lab) return {};
-    const { rules } = lab.frame();
-    return Object.fromEntries(lab.setup.rules.map((rule, index) => [rule.id, rules[index] ?? rule.default]));
+    return this.#stage?.rulesNow() ?? {};
   }
 
   /** A script that reproduces the current branch. Setting it opens a new run. */
@@ -540,7 +567,7 @@ export class ConsensusLab extends withProperties(Base) {
    * @param {{source?: boolean}} [options] - whether it contains the source of a JavaScript plug-in
    */
   async toURL(base = location.href, { source = true } = {}) {
-    await this.#ready.promise;
+    await this.ready;
     return base.replace(/#.*$/, '') + ((await this.#stage?.link(source)) ?? '');
   }
 

@@ -28,7 +28,7 @@ import { Stop, heading, must, say, seconds } from '../shell.mjs';
 import { ensureNodeModules } from '../setup.mjs';
 import { buildPackage, filesUnder, targetFolder } from '../build/index.mjs';
 import { ensureBrowsers, machine } from '../test/browsers.mjs';
-import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
+import { LIVE_MAX_MS, STORY_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { commandLine } from '../build/cargo.mjs';
 import { LAUNCHER } from '../build/program.mjs';
 import { bugRows } from './bugs.mjs';
@@ -43,6 +43,7 @@ import { groupPairRows } from './group-pairs.mjs';
 import { groupRows } from './group.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
+import { siteRows } from './site.mjs';
 import { sizeRows } from './sizes.mjs';
 import { firstTable, inWasm, memoryOf, scrubbing } from './page.mjs';
 import { pluginRows } from './plugins.mjs';
@@ -125,6 +126,7 @@ const GROUPS = {
   plugins: { about: 'a plug-in’s steps, search and edits in the page', rows: pluginRows },
   commit: { about: 'Raft’s commits, against the crate raft', rows: commitRows, isNative: true },
   embed: { about: 'an embed on a slow connection', rows: embedRows },
+  site: { about: 'figures in VitePress, beside Mermaid and asciinema-player', rows: siteRows, isExtra: true },
   home: { about: 'the home screen: first table, clicks, controls, longest task', rows: homeRows },
   sizes: { about: 'download sizes', rows: sizeRows },
   figures: { about: 'the size of a story as SVG', rows: figureRows, isNative: true },
@@ -233,15 +235,16 @@ async function coreRows(quick) {
 /** @returns {Promise<Row[]>} */
 async function embedRows() {
   say('an embed on a slow connection …');
-  const { table_ms, live_ms } = await onSlowLine();
+  const { live_ms: story_ms } = await onSlowLine('story');
+  const { live_ms } = await onSlowLine();
   return [
     row(
-      'an embed on a slow connection, to its table',
-      `${table_ms.toFixed(0)} ms`,
-      `${TABLE_MAX_MS} ms`,
-      table_ms <= TABLE_MAX_MS,
+      'a story on a slow connection, to its cards',
+      `${story_ms.toFixed(0)} ms`,
+      `${STORY_MAX_MS} ms`,
+      story_ms <= STORY_MAX_MS,
     ),
-    row('the same, to the live lab', `${live_ms.toFixed(0)} ms`, `${LIVE_MAX_MS} ms`, live_ms <= LIVE_MAX_MS),
+    row('a scenario, to the live lab', `${live_ms.toFixed(0)} ms`, `${LIVE_MAX_MS} ms`, live_ms <= LIVE_MAX_MS),
   ];
 }
 

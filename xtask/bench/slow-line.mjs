@@ -1,16 +1,14 @@
-// Measures how long an embedded lab takes to show its first table and to become interactive on a slow connection, for
+// Measures how long an embedded lab takes to become interactive on a slow connection, for
 // each kind of embed, in Chromium with an empty cache.
 //
 // By default the page jumps to the lab, so nothing is prefetched; `--scroll` scrolls there gradually. `--files` lists
 // when each file arrived. `--page` selects another host page, such as a bundled one.
-//
-// The table's header appears after 0.6 s for a scenario, and after 0.8 to 1.4 s for any other kind of embed.
-// docs/performance.md has the later times.
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { compressFile, isCompressible } from '../../src/npm/compress.js';
 import { MODULES, PKG, filesUnder, isUpToDate } from '../build/files.mjs';
+import { STORIES } from '../build/story-files.mjs';
 import { launch } from '../test/browsers.mjs';
 import { serve } from '../serve.mjs';
 import { Stop, say } from '../shell.mjs';
@@ -20,7 +18,8 @@ const LINE = { download: 200_000, upload: 93_750, latency: 150 };
 const CPU_SLOWER = 4;
 const LOADS = 5;
 const FAR = '/tests/data/pages/far.html';
-export const TABLE_MAX_MS = 2000;
+/** For a story's finished cards. */
+export const STORY_MAX_MS = 2000;
 export const LIVE_MAX_MS = 3000;
 
 /** In pixels per second: more than one screen, which is faster than reading speed. */
@@ -32,6 +31,7 @@ const src = `/tests/scenarios/${scenario}.txt`;
 /** The properties of each kind of embed. @type {Record<string, Record<string, string>>} */
 const KINDS = {
   scenario: { scenario },
+  story: { scenario, view: 'over-time' },
   script: { script: readFileSync(new URL(`../..${src}`, import.meta.url), 'utf8') },
   src: { src },
   rules: { scenario, rules: 'vote_once:off' },
@@ -44,7 +44,9 @@ const KINDS = {
 
 /** Writes compressed copies of the element and its cores, which the server then sends as a real host would. */
 async function compressDownloads() {
-  const files = filesUnder(PKG).filter((file) => path.dirname(file) === PKG || file.startsWith(MODULES));
+  const files = filesUnder(PKG).filter(
+    (file) => path.dirname(file) === PKG || file.startsWith(MODULES) || file.startsWith(STORIES),
+  );
   const stale = files.filter((file) => isCompressible(file) && !isUpToDate([`${file}.br`], [file]));
   await Promise.all(stale.map(compressFile));
 }
@@ -60,8 +62,8 @@ function keepFar() {
  * Runs in the page. Scrolls to the lab and times its loading.
  * @param {Record<string, string>} properties - of the element
  * @param {number} speed - in pixels per second; 0 to jump
- * @returns {Promise<{head_ms: number, table_ms: number, live_ms: number, files: string[]}>} the times from the element
- *   entering the viewport until the table's header, its values and the live lab are painted
+ * @returns {Promise<{live_ms: number, files: string[]}>} the time from the element entering the viewport until its first
+ *   table is painted
  */
 async function scrollToLab(properties, speed) {
   await customElements.whenDefined('consensus-lab');
@@ -82,27 +84,27 @@ async function scrollToLab(properties, speed) {
       });
       watch.observe(root, { childList: true, subtree: true });
     });
-  const all = Promise.all([drawn('thead th'), drawn('tbody td:not(.outline *)'), drawn('.lab tbody td')]);
+  const live = drawn('.lab tbody td');
   while (performance.now() < began) {
     scrollTo(0, ((performance.now() - left) * speed) / 1000);
     await new Promise(requestAnimationFrame);
   }
   element.scrollIntoView();
-  const [head_ms, table_ms, live_ms] = await all;
+  const live_ms = await live;
   const files = /** @type {PerformanceResourceTiming[]} */ (performance.getEntriesByType('resource'))
     .filter(({ startTime }) => startTime >= left)
     .map(({ name, startTime, responseEnd, encodedBodySize }) => {
       const [from, to] = [startTime, responseEnd].map((time) => (time - began).toFixed(0).padStart(5));
       return `${from} to ${to} ms ${String(encodedBodySize).padStart(7)} B ${new URL(name).pathname}`;
     });
-  return { head_ms, table_ms, live_ms, files };
+  return { live_ms, files };
 }
 
 /**
  * @param {import('../test/browsers.mjs').Browser} browser - Chromium
  * @param {string} url - of the page
  * @param {{properties: Record<string, string>, speed: number, count: number}} how
- * @returns {ReturnType<typeof scrollToLab>} medians, and the files of the last load
+ * @returns {ReturnType<typeof scrollToLab>} the median, and the files of the last load
  */
 async function measure(browser, url, { properties, speed, count }) {
   /** @type {Awaited<ReturnType<typeof scrollToLab>>[]} */
@@ -117,14 +119,8 @@ async function measure(browser, url, { properties, speed, count }) {
     loads.push(await page.evaluate(scrollToLab, properties, speed));
     await context.close();
   }
-  const median = (/** @type {'head_ms' | 'table_ms' | 'live_ms'} */ figure) =>
-    loads.map((load) => load[figure]).sort((one, other) => one - other)[Math.floor(count / 2)] ?? 0;
-  return {
-    head_ms: median('head_ms'),
-    table_ms: median('table_ms'),
-    live_ms: median('live_ms'),
-    files: loads.at(-1)?.files ?? [],
-  };
+  const times = loads.map((load) => load.live_ms).sort((one, other) => one - other);
+  return { live_ms: times[Math.floor(count / 2)] ?? 0, files: loads.at(-1)?.files ?? [] };
 }
 
 /** Measures the package as last built. */
@@ -150,11 +146,10 @@ export async function main({ values, positionals }) {
     speed: values['scroll'] ? SCROLL_SPEED : 0,
     count: Number(values['loads'] ?? LOADS),
   };
-  say(`The budget for the table’s header is ${TABLE_MAX_MS} ms, and for the live lab ${LIVE_MAX_MS} ms.`);
+  say(`The budget is ${LIVE_MAX_MS} ms.`);
   for (const kind of positionals.length > 0 ? positionals : Object.keys(KINDS)) {
-    const { head_ms, table_ms, live_ms, files } = await onSlowLine(kind, how);
+    const { live_ms, files } = await onSlowLine(kind, how);
     if (values['files']) for (const file of files) say(file);
-    const [head, table, live] = [head_ms, table_ms, live_ms].map((ms) => `${ms.toFixed(0)} ms`);
-    say(`${kind}: table header after ${head}, values after ${table}, live lab after ${live}.`);
+    say(`${kind}: the first table after ${live_ms.toFixed(0)} ms.`);
   }
 }

@@ -1,4 +1,4 @@
-// Generates the element's tables of URLs for the package's cores and scenarios. Each URL is written out as a literal,
+// Generates the element's tables of URLs for the package's cores and stories. Each URL is written out as a literal,
 // because users' bundlers only follow literal URLs.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -6,8 +6,8 @@ import path from 'node:path';
 import { PKG, WWW } from './files.mjs';
 import { TRACE } from './module-list.mjs';
 import { CHECKER } from './modules.mjs';
-import { PREVIEWS } from './previews.mjs';
 import { LIST } from './scenarios.mjs';
+import { storyFileOf } from './story-files.mjs';
 import { ROOT, Stop } from '../shell.mjs';
 import { whatRuns } from '../../www/lab/engine/script-text.js';
 
@@ -31,7 +31,7 @@ const addressOf = (file) => `new URL('./${file}', import.meta.url)`;
 export function withAddresses(modules) {
   /** @type {{id: string, protocol: string, text: string}[]} */
   const all = JSON.parse(readFileSync(LIST, 'utf8'));
-  const scenarios = all.filter(({ id }) => existsSync(path.join(PREVIEWS, `${id}.json`)));
+  const stories = all.filter(({ id }) => existsSync(storyFileOf(id)));
   const pluginFiles = [...readFileSync(PLUGIN_FILES, 'utf8').matchAll(/(\w+): new URL\('(?:\.\/|.*\/pkg\/)(.+?)'/g)];
   const cores = objectOf([
     ...modules.map((key) => [key, addressOf(`wasm/${key}/core_bg.wasm`)]),
@@ -42,8 +42,8 @@ export function withAddresses(modules) {
     [NODE_WORKER, addressOf('runtime/node-worker.js')],
     ...pluginFiles.map(([, name, file = '']) => [`${PLUGINS}-${name}`, addressOf(file)]),
   ]);
-  const transports = JSON.stringify(Object.fromEntries(all.map(({ id, text }) => [id, whatRuns(text).transport])));
-  const folders = [...new Set(scenarios.map(({ protocol }) => protocol))];
+  const overSockets = all.filter(({ protocol, text }) => modules.includes(`${protocol}-${whatRuns(text).transport}`));
+  const folders = [...new Set(stories.map(({ protocol }) => protocol))];
   return {
     name: 'with-addresses',
     setup(plugin) {
@@ -51,7 +51,7 @@ export function withAddresses(modules) {
         contents: `import { FOLDERS, MODULES } from './bundled.js';
 Object.assign(FOLDERS, ${objectOf(folders.map((name) => [name, `() => import('folder:${name}')`]))});
 export const CORES = Object.assign(MODULES, ${cores});
-export const TRANSPORTS = ${transports};`,
+export const OVER_SOCKETS = ${JSON.stringify(overSockets.map(({ id }) => id))};`,
       }));
       plugin.onLoad({ filter: /[\\/]engine[\\/]plugin-files\.js$/ }, () => ({
         contents: `import { addressOf } from './bundled-address.js';
@@ -67,8 +67,8 @@ export const stepFile = (key) => addressOf((key === 'plugin' ? '${PLUGINS}' : ke
       }));
       plugin.onResolve({ filter: /^folder:/ }, ({ path: name }) => ({ path: name.split(':')[1], namespace: 'folder' }));
       plugin.onLoad({ filter: /./, namespace: 'folder' }, ({ path: folder }) => {
-        const ids = scenarios.filter(({ protocol }) => protocol === folder).map(({ id }) => id);
-        const entries = ids.map((id) => [path.posix.basename(id), addressOf(`previews/${id}.json`)]);
+        const ids = stories.filter(({ protocol }) => protocol === folder).map(({ id }) => id);
+        const entries = ids.map((id) => [path.posix.basename(id), addressOf(`stories/${id}.json`)]);
         return { contents: `export default ${objectOf(entries)};` };
       });
     },
@@ -77,7 +77,7 @@ export const stepFile = (key) => addressOf((key === 'plugin' ? '${PLUGINS}' : ke
 
 /**
  * Writes the entry points `consensus-lab/only/PROTOCOL`: the element without the URLs of the other protocols' cores and
- * scenarios, so that a bundler does not copy those.
+ * stories, so that a bundler does not copy those.
  * @param {string[]} modules - the keys of the protocols' cores
  */
 export function writeSingleProtocolEntries(modules) {

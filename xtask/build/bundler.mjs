@@ -101,3 +101,17 @@ export function moduleBesideIt({ glue, pkg }) {
     },
   };
 }
+
+/**
+ * Imports the viewer from the package's viewer.js. Bundled again, it would split the lab's chunks.
+ * @param {'./' | '../'} pkg  the path from the output to pkg/
+ * @returns {import('esbuild').Plugin}
+ */
+export function viewerBesideIt(pkg) {
+  return {
+    name: 'viewer-beside-it',
+    setup(plugin) {
+      plugin.onResolve({ filter: /\/viewer\/index\.js$/ }, () => ({ path: `${pkg}viewer.js`, external: true }));
+    },
+  };
+}

@@ -31,8 +31,8 @@ export function writeCopies() {
   const scripts = readdirSync(PROGRAM_SOURCES);
   for (const name of scripts) writeIfChanged(path.join(BIN, name), readText(path.join(PROGRAM_SOURCES, name)));
   chmodSync(path.join(BIN, 'consensus-lab.js'), 0o755);
-  // The whole folder is packed, so a script whose source is gone must go too.
+  // The whole folder is packed, so a file that the build no longer writes must go.
   for (const file of filesUnder(BIN)) {
-    if (file.endsWith('.js') && !scripts.includes(path.basename(file))) rmSync(file);
+    if (!file.endsWith('.brotli') && !scripts.includes(path.basename(file))) rmSync(file);
   }
 }

@@ -1,4 +1,4 @@
-// Bundles the element into the npm package, with its types and the scenarios' previews. It needs the glue of the trace
+// Bundles the element into the npm package, with its types and the stories' cards. It needs the glue of the trace
 // reader and of the runtime, and covers the protocols whose modules are built.
 
 import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -6,7 +6,7 @@ import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, announced } from '../shell.mjs';
 import { importAtOnce, withAddresses, writeSingleProtocolEntries } from './addresses.mjs';
-import { bundle, bundleInputs, bundlePluginHost, bundleWorker, moduleBesideIt } from './bundler.mjs';
+import { bundle, bundleInputs, bundlePluginHost, bundleWorker, moduleBesideIt, viewerBesideIt } from './bundler.mjs';
 import { moduleKeys } from './cargo.mjs';
 import { writeCores, writeTypes } from './extras.mjs';
 import { LIST, MODULES, PKG, WWW, isUpToDate, readText } from './files.mjs';
@@ -15,14 +15,14 @@ import { TRACE } from './module-list.mjs';
 import { WASM_PACK_NAME } from './manifest.mjs';
 import { folderOf, moduleOf } from './modules.mjs';
 import { PLUGIN } from './plugins.mjs';
-import { PREVIEWS, buildPreviews } from './previews.mjs';
 import { buildRuntime } from './runtime.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
+import { STORIES, buildStoryFiles } from './story-files.mjs';
 
 /** Written last. */
 const CHANGELOG = path.join(PKG, 'CHANGELOG.md');
 
-/** What the element loads on demand: `open` shows the first table, and `stage` is the live lab. */
+/** What the element loads on demand: `open` opens the run, and `stage` is the live lab. */
 const CHUNKS = {
   open: ['lab/element/shell/open-run.js', 'lab/engine/lab.js'],
   stage: ['lab/element/stage.js'],
@@ -50,11 +50,11 @@ const BASES = {
 export async function buildElement() {
   await buildRuntime();
   const keys = await moduleKeys();
-  await buildPreviews(new Map([...keys, PLUGIN].map((key) => [key, moduleOf(key)])));
+  await buildStoryFiles([...keys, PLUGIN].filter((key) => existsSync(moduleOf(key))));
   const others = ['CHANGELOG.md', 'pkg/rule-results.json', 'pkg/tours.json'].map((name) => path.join(ROOT, name));
   const outputs = [path.join(PKG, 'element.js'), path.join(PKG, 'worker.js'), CHANGELOG];
   const traceGlue = path.join(folderOf(TRACE), 'glue.js');
-  if (isUpToDate(outputs, [...bundleInputs(), PREVIEWS, SCENARIOS, LIST, traceGlue, ...others])) return;
+  if (isUpToDate(outputs, [...bundleInputs(), STORIES, SCENARIOS, LIST, traceGlue, ...others])) return;
   await ensureNodeModules();
   await announced('Bundling the package', () => bundleElement(keys));
 }
@@ -71,6 +71,7 @@ async function bundleElement(keys) {
     splitting: true,
     chunkNames: '[name]-[hash]',
     plugins: [
+      viewerBesideIt('./'),
       gathered(CHUNKS, BASES),
       listInside(),
       withAddresses([...keys, TRACE]),

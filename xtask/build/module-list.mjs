@@ -10,7 +10,6 @@ import { ROOT, Stop } from '../shell.mjs';
 import { GLUE, LIST, MODULES, withLf, writeIfChanged } from './files.mjs';
 import { factoryOf } from './glue.mjs';
 import { PLUGIN, builtPluginCards } from './plugins.mjs';
-import { previewsOf } from './previews.mjs';
 
 /** The module that reads traces of other tools. */
 export const TRACE = 'trace';
@@ -84,7 +83,7 @@ async function cardOf(module) {
     const settings = withLf(script).match(/^(?:network|params) .*\n/gm) ?? [];
     const live = settings.join('').replace(/ +/g, ' ') + (FIRST_REQUESTS[protocol.key] ?? '');
     const card = { key: protocol.key, title: protocol.title, summary: protocol.summary, live };
-    return { transport, card, heads: previewsOf(core, glue)[''].heads };
+    return { transport, card };
   } catch (thrown) {
     const { message, line } = /** @type {{message: string, line: number}} */ (thrown);
     throw new Stop(`The default script of ${module} has an error in line ${line}: ${message}`);
@@ -99,8 +98,6 @@ export const protocols: {
   key: string;
   transport: string;
   card: { key: string; title: string; summary: string; live: string };
-  /** The column headings of its live cluster's initial table. */
-  heads: string[];
   glue: () => Promise<typeof import('./core.js')>;
   module: URL;
 }[];

@@ -31,7 +31,7 @@ The WebAssembly modules of this package, including those inside consensus-lab.js
 listed below. Each licence text follows the crates that ship it.
 
 The modules also contain parts of the Rust standard library (MIT OR Apache-2.0, copyright The Rust Project
-Contributors), and bin/consensus-lab.wasm contains parts of wasi-libc (Apache-2.0 WITH LLVM-exception OR Apache-2.0 OR
+Contributors), and bin/consensus-lab.wasm.brotli contains parts of wasi-libc (Apache-2.0 WITH LLVM-exception OR Apache-2.0 OR
 MIT). LICENSE-APACHE has the text of the Apache licence. The licences of the lab page's JavaScript libraries and fonts
 are in page/ and fonts/, that of the handbook's search is in handbook/, and that of the JavaScript engine for plug-ins
 is in plugin/.

@@ -4,7 +4,15 @@ import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, announced } from '../shell.mjs';
-import { TO_PKG, bundle, bundleInputs, bundlePluginHost, bundleWorker, moduleBesideIt } from './bundler.mjs';
+import {
+  TO_PKG,
+  bundle,
+  bundleInputs,
+  bundlePluginHost,
+  bundleWorker,
+  moduleBesideIt,
+  viewerBesideIt,
+} from './bundler.mjs';
 import { courseHtml } from './course.mjs';
 import { PKG, WWW, isUpToDate, readText } from './files.mjs';
 import { buildFonts } from './fonts.mjs';
@@ -130,7 +138,7 @@ async function bundlePage() {
     entryNames: '[name]',
     splitting: true,
     chunkNames: '[name]-[hash]',
-    plugins: [gathered(CHUNKS, BASES), moduleBesideIt({ glue: 'outside', pkg: '../' })],
+    plugins: [viewerBesideIt('../'), gathered(CHUNKS, BASES), moduleBesideIt({ glue: 'outside', pkg: '../' })],
   });
   // Preload everything that startup needs, but nothing that is loaded on demand.
   const preloads = ['../wasm/protocols.js', '../wasm/glue.js', ...wantedAtOnce(metafile).sort()];

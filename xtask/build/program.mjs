@@ -1,7 +1,9 @@
 // Compiles the npm package's command line for WASI. The scripts that run it are in src/npm.
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { promisify } from 'node:util';
+import { brotliCompress, constants } from 'node:zlib';
 import { WASI_TARGET, ensureTarget } from '../setup.mjs';
 import { announced, must } from '../shell.mjs';
 import { PROFILE, ROOT_PACKAGE, rustflags, targetFolder } from './cargo.mjs';
@@ -9,7 +11,8 @@ import { PKG, fingerprintOf, readText } from './files.mjs';
 import { SHRINK_SOURCES, shrink } from './shrink.mjs';
 
 export const LAUNCHER = path.join(PKG, 'bin', 'consensus-lab.js');
-const PROGRAM = path.join(PKG, 'bin', 'consensus-lab.wasm');
+/** Only Node.js reads it, so it can be packed tighter than by the tarball's gzip, and takes less than a third of the disk. */
+const PROGRAM = path.join(PKG, 'bin', 'consensus-lab.wasm.brotli');
 /** The same as a native main thread has. The linker's default is 1 MiB. */
 const STACK_BYTES = 8 << 20;
 /**
@@ -33,6 +36,9 @@ export async function buildProgram() {
   const stamp = `${compiled}.shrunk`;
   const fingerprint = () => fingerprintOf([compiled, PROGRAM, ...SHRINK_SOURCES]);
   if (existsSync(stamp) && readText(stamp) === fingerprint()) return;
-  await shrink(compiled, PROGRAM);
+  const shrunk = `${compiled}.small`;
+  await shrink(compiled, shrunk);
+  const params = { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS };
+  writeFileSync(PROGRAM, await promisify(brotliCompress)(readFileSync(shrunk), { params }));
   writeFileSync(stamp, fingerprint());
 }

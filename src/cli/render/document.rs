@@ -13,7 +13,7 @@ use super::super::explanation::{lines_after_rows, rows};
 use super::figure::{Capture, Figure};
 use super::{FigureOptions, View};
 
-/// The element with a static figure inside, which shows in print, without JavaScript, and until the element has loaded.
+/// The element with a static figure inside, which is shown until the reader asks for the lab, and always in print.
 /// It contains no blank line, so it can be embedded in Markdown. `plugin` is a URL, or empty.
 pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     let mut out = String::new();
@@ -43,7 +43,8 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     }
     // Some Markdown parsers only start an HTML block at an element that they know.
     let _ = writeln!(out, "<div class=\"lab-embed\">\n<consensus-lab {attributes}>\n<figure class=\"lab-figure\">");
-    out += &with_cards(figure, options, |cards| cards.html());
+    let opens_at_once = options.is_real_time || controls == "full";
+    out += &with_cards(figure, options, |cards| Cards { has_controls: !opens_at_once, ..*cards }.html());
     let _ = writeln!(out, "<figcaption>{}</figcaption>", escape_html(&figure.verdict));
     // The element reads its script from here.
     let script = escape_html(figure.setup.script.trim_end()).replace('\n', "&#10;");
@@ -61,7 +62,7 @@ pub fn svg(figure: &Figure, options: &FigureOptions) -> String {
     with_cards(figure, options, |cards| cards.svg())
 }
 
-fn with_cards(figure: &Figure, options: &FigureOptions, write: fn(&Cards<'_>) -> String) -> String {
+fn with_cards(figure: &Figure, options: &FigureOptions, write: impl Fn(&Cards<'_>) -> String) -> String {
     let cards: Vec<TableCard> = figure.moments.iter().map(|capture| capture.card.clone()).collect();
     let places: Vec<String> = figure.moments.iter().map(|capture| figure.place(&capture.frame)).collect();
     let diagrams: Vec<Drawing>;

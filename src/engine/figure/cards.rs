@@ -43,6 +43,8 @@ pub struct Cards<'c> {
     pub places: &'c [String],
     /// The lists after the cards.
     pub sections: &'c [Section],
+    /// Whether the HTML has a place below the cards, where the element puts Back, Forward and Try it.
+    pub has_controls: bool,
 }
 
 /// What a card has between its head and its caption.
@@ -70,7 +72,7 @@ pub struct Section {
 impl<'c> Cards<'c> {
     /// Whole cards below a title.
     pub fn new(title: &'c str, cards: &'c [TableCard]) -> Self {
-        Self { title, cards, first_number: 1, body: CardBody::Whole, places: &[], sections: &[] }
+        Self { title, cards, first_number: 1, body: CardBody::Whole, places: &[], sections: &[], has_controls: false }
     }
 
     /// An SVG file on one line. It has its own background, and a description for those who cannot see it.
@@ -131,7 +133,7 @@ impl<'c> Cards<'c> {
         let columns = if self.cards.len() > 1 { columns.as_str() } else { "100%" };
         let _ = writeln!(
             out,
-            "<div class=\"lab-cards\" style=\"display:grid;gap:{GAP}px;grid-template-columns:{columns}\">"
+            "<div class=\"lab-cards\" style=\"--lab-card:{least}px;display:grid;gap:{GAP}px;grid-template-columns:{columns}\">"
         );
         for (index, (card, grid)) in self.cards.iter().zip(&grids).enumerate() {
             let mut sheet = self.sheet(index, grid, &cast, width);
@@ -159,6 +161,10 @@ impl<'c> Cards<'c> {
             let _ = writeln!(out, "<div class=\"lab-data\" style=\"{UNSEEN_STYLE}\">{table}{drawn}</div></div>");
         }
         out += "</div>\n";
+        if self.has_controls {
+            let frames = Vec::from_iter(self.cards.iter().map(|card| card.frame.to_string())).join(",");
+            let _ = writeln!(out, "<div class=\"lab-controls\" data-frames=\"{frames}\"></div>");
+        }
         for Section { heading, items } in self.sections {
             if let Some(heading) = heading {
                 let _ = writeln!(out, "<p>{}</p>", escape_line(heading));

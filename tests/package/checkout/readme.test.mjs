@@ -51,7 +51,7 @@ test('npm pack then builds nothing again, and writes the same tarball', async ()
 
 /** An install from git packs in the root too. */
 const packedInRoot = lazy(async () => {
-  writeFileSync(path.join(PKG, 'bin', 'consensus-lab.wasm'), 'stale');
+  writeFileSync(path.join(PKG, 'bin', 'consensus-lab.wasm.brotli'), 'stale');
   return installTarball(await pack(['npm', 'pack']));
 });
 

@@ -10,10 +10,19 @@ import { after, before, test } from 'node:test';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import markdownIt from 'markdown-it';
 import { remark } from 'remark';
+import { assertTryIt, headlinesInView, pressInFigure } from '../../support/browser/figure.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
-import { until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 import { assertCost, kilobytes } from './costs.mjs';
-import { PLUGIN, PLUGIN_BLOCK, PLUGIN_SCRIPT, assertPluginLive, assertRejected, assertStyled } from './figures.mjs';
+import {
+  PLUGIN,
+  PLUGIN_BLOCK,
+  PLUGIN_SCRIPT,
+  assertPluginLive,
+  assertRejected,
+  assertShips,
+  assertStyled,
+} from './figures.mjs';
 import { BUILT, assertLive, installPackage } from './projects.mjs';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -103,15 +112,13 @@ function assertFigure(host, html) {
  * @property {string} page - the document's file
  * @property {(script: string, claim?: string) => string} text - of the document
  * @property {() => Record<string, string>} files - the others
- * @property {string} [assets] - where the author copies the package, if the adapter does not
  */
 
 /** @param {string} name @param {Tool} tool */
-function tool(name, { command: [program, ...args], page, text, files, assets }) {
+function tool(name, { command: [program, ...args], page, text, files }) {
   const build = (/** @type {string} */ kind, /** @type {string} */ document) => {
     const plugin = path.join(page, '..', '_mine.js');
     const folder = project(`${name}-${kind}`, { ...files(), [page]: document, [plugin]: PLUGIN });
-    if (assets) cpSync(PACKAGE, path.join(folder, assets), { recursive: true });
     return { ...call(program, args, folder), site: path.join(folder, 'out') };
   };
   let good;
@@ -121,7 +128,9 @@ function tool(name, { command: [program, ...args], page, text, files, assets }) 
     assert.equal(good.status, 0, good.words);
     assertFigure(name, readFileSync(path.join(good.site, 'index.html'), 'utf8'));
     address ??= publish(good.site);
+    assertShips(good.site, ['watercraft']);
     const shown = await open(address);
+    await assertTryIt(shown);
     await assertLive(shown, 'watercraft');
     await assertPluginLive(shown);
     await assertStyled(shown);
@@ -144,7 +153,7 @@ const BOOK = {
   'book.toml': `[build]
 build-dir = "out"
 [preprocessor.consensus-lab]
-command = "node node_modules/consensus-lab/bin/consensus-lab.js mdbook"
+command = "node node_modules/consensus-lab/bin/mdbook.js"
 after = ["links"]
 `,
   'theme/head.hbs': `<link rel="stylesheet" href="{{ path_to_root }}lab/embed.css">
@@ -157,7 +166,6 @@ tool('mdBook', {
   page: 'src/README.md',
   text: markdown,
   files: () => ({ ...BOOK, 'src/SUMMARY.md': '- [Hosts](README.md)\n' }),
-  assets: 'src/lab',
 });
 
 test('mdBook finds a script next to its chapter', () => {
@@ -173,11 +181,12 @@ test('mdBook finds a script next to its chapter', () => {
 
 /** Builds the handbook's chapters as an mdBook, and returns its URL path. */
 function buildHandbook() {
-  const settings = `[book]\nsrc = '${path.join(ROOT, 'docs')}'\n${BOOK['book.toml']}`;
-  const folder = project('mdBook-handbook', { ...BOOK, 'book.toml': settings });
+  const folder = project('mdBook-handbook', { ...BOOK, 'book.toml': `[book]\nsrc = 'docs'\n${BOOK['book.toml']}` });
+  // The preprocessor writes beside the chapters, so they are copied, with the scenarios that they name.
+  for (const name of ['docs', 'tests/scenarios'])
+    cpSync(path.join(ROOT, name), path.join(folder, name), { recursive: true });
   const { status, words } = call('mdbook', ['build'], folder);
   assert.equal(status, 0, words);
-  cpSync(PACKAGE, path.join(folder, 'out', 'lab'), { recursive: true });
   return publish(path.join(folder, 'out'));
 }
 
@@ -185,12 +194,17 @@ let handbook;
 eachBrowser('mdBook builds the handbook, and an arrow key in a lab does not leave the chapter', async ({ open }) => {
   handbook ??= buildHandbook();
   const page = await open(`${handbook}handbook/first-minute.html`);
-  await assertLive(page);
-  await page.click('consensus-lab >>> .head h2');
+  await page.$eval('consensus-lab', (element) => element.scrollIntoView());
+  await pressInFigure(page, '.pin');
   // The URL changes only some time after a navigation has begun.
   await page.evaluate(() => addEventListener('beforeunload', () => (window.isLeaving = true)));
   await page.keyboard.press('ArrowRight');
-  await until(page, (element) => element.frame > 1);
+  await page.keyboard.press('ArrowRight');
+  await poll(async () => (await headlinesInView(page)).at(-1)).equal('Michel crashes');
+  await assertLive(page);
+  await page.click('consensus-lab >>> .head h2');
+  await page.keyboard.press('ArrowRight');
+  await poll(() => page.$eval('consensus-lab', ({ frame }) => frame > 1)).ok();
   assert.equal(await page.evaluate(() => window.isLeaving), undefined);
   assert.match(page.url(), /first-minute/);
 });

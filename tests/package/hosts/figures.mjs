@@ -1,6 +1,8 @@
 // What the tests of all documentation tools share: a figure of the author's own protocol, and the place of an error.
 
 import assert from 'node:assert/strict';
+import { globSync } from 'node:fs';
+import path from 'node:path';
 
 /** It has characters that Markdown, templates and HTML interpret. */
 export const PLUGIN = `// {{ Aïcha }} </script> *a*
@@ -41,4 +43,11 @@ export function assertRejected({ status, words }, file, text) {
   const message = `${file}:${lineOf('consensus-lab')}: declared to hold, but broken: line ${lineOf('expect ')}, `;
   assert.ok(words.replaceAll('\\', '/').includes(message), `expected “${message}” in:\n${words}`);
   assert.notEqual(status, 0, words);
+}
+
+/** Checks that a built site has the cores of just these protocols, and no scenario. @param {string} site @param {string[]} keys */
+export function assertShips(site, keys) {
+  const cores = globSync('**/wasm/*/core_bg.wasm', { cwd: site }).map((file) => path.basename(path.dirname(file)));
+  assert.deepEqual(cores.sort(), keys);
+  assert.deepEqual(globSync('**/scenarios*', { cwd: site }), []);
 }

@@ -5,9 +5,10 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { assertTryIt } from '../../support/browser/figure.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { assertCost, kilobytes } from './costs.mjs';
-import { PLUGIN, PLUGIN_BLOCK, assertPluginLive, assertRejected, assertStyled } from './figures.mjs';
+import { PLUGIN, PLUGIN_BLOCK, assertPluginLive, assertRejected, assertShips, assertStyled } from './figures.mjs';
 import { BUILT, assertLive, attempt, installPackage, succeed, writeProject } from './projects.mjs';
 import { poll } from '../../support/poll.mjs';
 
@@ -71,12 +72,18 @@ const SITES = {
     page: 'guide/start.md',
     files: (base) => ({
       'tags.md': TAGS,
+      '.vitepress/config.mjs': `import { vitePressLab } from 'consensus-lab/markdown';
+export default vitePressLab({ base: '${base}', rewrites: { 'guide/start.md': 'index.md' } });`,
+    }),
+  },
+  'VitePress-bundled': {
+    tools: { vitepress: '1.6.4' },
+    line: 'vitepress build --outDir dist',
+    page: 'index.md',
+    files: (base) => ({
       '.vitepress/theme/index.js': `${IMPORTS} export { default } from 'vitepress/theme';`,
       '.vitepress/config.mjs': `import { markdownItLab } from 'consensus-lab/markdown';
-export default {
-  base: '${base}', rewrites: { 'guide/start.md': 'index.md' },
-  markdown: { config: (md) => md.use(markdownItLab) }, vite: { optimizeDeps: { exclude: ['consensus-lab'] } },
-};`,
+export default { base: '${base}', markdown: { config: (md) => md.use(markdownItLab) } };`,
     }),
   },
   Astro: {
@@ -115,10 +122,9 @@ export default { base: '${base}', integrations: [docs, astroLab()] };`,
     line: 'docusaurus build --out-dir dist',
     page: 'src/pages/index.md',
     files: (base) => ({
-      'lab.js': IMPORTS,
-      'docusaurus.config.mjs': `import { remarkLab } from 'consensus-lab/markdown';
+      'docusaurus.config.mjs': `import { docusaurusLab, remarkLab } from 'consensus-lab/markdown';
 export default {
-  title: 'Leaders', url: 'http://localhost', baseUrl: '${base}', clientModules: ['./lab.js'],
+  title: 'Leaders', url: 'http://localhost', baseUrl: '${base}', plugins: [docusaurusLab],
   presets: [['classic', { docs: false, blog: false, pages: { remarkPlugins: [[remarkLab, { jsx: true }]] } }]],
 };`,
     }),
@@ -162,7 +168,10 @@ for (const [name, site] of Object.entries(SITES)) {
     const html = readFileSync(path.join(folder, 'dist', 'index.html'), 'utf8');
     const [figure = ''] = /<consensus-lab[\s\S]*?<\/consensus-lab>/.exec(html) ?? [];
     assert.match(figure, /<th scope="?row"?>b</);
+    // VitePress's site also has a handwritten element, which names a scenario.
+    if (!name.startsWith('VitePress')) assertShips(path.join(folder, 'dist'), ['raft']);
     const page = await open(base);
+    await assertTryIt(page);
     await assertLive(page);
     await assertPluginLive(page);
     await assertStyled(page);

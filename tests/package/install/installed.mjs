@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from '../../../xtask/shell.mjs';
+import { assertLight } from '../../support/browser/figure.mjs';
 import { HANG_MS, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
@@ -94,13 +95,14 @@ export function testInstalledPackage(installed, files) {
     assertPrints(await succeed(command, { cwd: await installed(), env: offline() }), shown);
   });
 
-  eachBrowser('the README’s embed shows tables over time, from workers', async ({ open }) => {
+  eachBrowser('the README’s embed shows tables over time, and opens its lab for a script', async ({ open }) => {
     const root = await installed();
     writeFiles(root, { 'index.html': PAGE_HEAD + README.blocks('html')[0] });
     await withSite(root, async (url) => {
       const page = await open('/tests/data/pages/blank.html');
       await page.goto(url);
       await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.moment table').length > 1);
+      await assertLight(page);
       const shown = await ask(page, async (element) => {
         await element.seek(1);
         return [element.lab?.engine, element.lab?.setup.protocol.key, element.frame];

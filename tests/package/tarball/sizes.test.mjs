@@ -13,8 +13,8 @@ const BUDGETS = [
   { what: 'Raft’s module, with gzip,', max_kB: 482, bytes: () => sizeOf(moduleOf('raft')).gzip },
   { what: 'the viewer, with gzip,', max_kB: 40, bytes: () => sizeOf(path.join(PKG, 'viewer.js')).gzip },
   { what: 'an element out of sight, with gzip,', max_kB: 6, bytes: shellBytes },
-  { what: 'what a bundler copies for only/raft', max_kB: 11_100, bytes: () => copiedBytes('only-raft.js') },
-  { what: 'the tarball', max_kB: 16_600, bytes: async () => statSync(await testedTarball()).size },
+  { what: 'what a bundler copies for only/raft', max_kB: 11_000, bytes: () => copiedBytes('only-raft.js') },
+  { what: 'the tarball', max_kB: 15_850, bytes: async () => statSync(await testedTarball()).size },
 ];
 
 for (const { what, max_kB, bytes } of BUDGETS) {

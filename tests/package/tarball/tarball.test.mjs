@@ -21,7 +21,7 @@ test('the check for other systems passes on this one', async () => {
 
 test('a package without its program says that it was not built', async () => {
   const cwd = await installTarball(await testedTarball());
-  rmSync(path.join(cwd, 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.wasm'));
+  rmSync(path.join(cwd, 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.wasm.brotli'));
   const { status, stderr } = await call([...NPX, '--version'], { cwd });
   assert.equal(status, 2);
   assert.match(stderr, /^This copy of consensus-lab has not been built/);

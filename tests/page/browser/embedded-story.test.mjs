@@ -161,3 +161,12 @@ when at end`;
   const told = await poll(cards).match(/Elected.*Never stored/s);
   assert.doesNotMatch(told, /assert/i);
 });
+
+eachBrowser('a story that has ended keeps no workers, until the reader acts', async ({ open }) => {
+  const page = await embed(open, WIDE);
+  await poll(() => ask(page, ({ lab }) => [lab.engine, lab.alive()])).deepEqual(['workers', 0]);
+  await forwardToEnd(page);
+  await poll(() => page.workers().length).equal(0);
+  await ask(page, (element) => element.act('restart b'));
+  await poll(() => ask(page, ({ lab }) => lab.alive())).ok();
+});

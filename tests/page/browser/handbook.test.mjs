@@ -6,8 +6,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { addressOf, chapters } from '../../../xtask/docs/chapters.mjs';
+import { assertLight, headlinesInView, pressInFigure } from '../../support/browser/figure.mjs';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drawn, pageOverflow, press, untilInShadow } from '../../support/browser/lab.mjs';
+import { ask, drawn, pageOverflow, untilInShadow } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const HANDBOOK = '/pkg/handbook/';
@@ -93,40 +94,34 @@ eachBrowser.slow(
   WITHOUT_SCRIPTS,
 );
 
-/** The headlines of the first figure's cards that are mostly in view. */
-const headlinesInView = (page) =>
-  ask(page, ({ shadowRoot }) => {
-    const strip = shadowRoot.querySelector('.strip-view')?.getBoundingClientRect();
-    const isInView = ({ left, right }) => strip.left < (left + right) / 2 && (left + right) / 2 < strip.right;
-    return [...shadowRoot.querySelectorAll('.moment')]
-      .filter((card) => isInView(card.getBoundingClientRect()))
-      .map((card) => card.querySelector('h3')?.textContent);
-  });
-
 eachBrowser.short(
-  'a figure of the handbook becomes live on a phone, and steps through its tables',
+  'a figure of the handbook steps through its tables on a phone, without the engine',
   async ({ open }) => {
     const page = await open(`${HANDBOOK}handbook/first-minute.html`, PHONE);
     const lab = await page.$('consensus-lab');
     await lab.scrollIntoView();
     await poll(() => headlinesInView(page)).deepEqual(['Michel is elected']);
-    await press(page, '.forward');
+    await pressInFigure(page, '.forward');
     await poll(() => headlinesInView(page)).deepEqual(['A write reaches every node']);
     await page.keyboard.press('ArrowRight');
     await poll(() => headlinesInView(page)).deepEqual(['Michel crashes']);
     await drawn(page);
     const overflow = await pageOverflow(page);
     assert.equal(overflow, 0);
+    await assertLight(page);
   },
 );
 
 eachBrowser('a library scenario is told in the chapter’s own tables, and shows its failure', async ({ open }) => {
-  const page = await open(`${HANDBOOK}handbook/raft-commit.html`);
+  const page = await open(`${HANDBOOK}handbook/raft-commit.html`, PHONE);
   const lab = await page.$('consensus-lab');
   await lab.scrollIntoView();
   await poll(() => headlinesInView(page)).satisfies(([first]) => assert.equal(first, 'Michel answers too early'));
-  await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
+  await untilInShadow(page, '.lab-controls >>> .pin.failed');
   await assertAccessible(page, '.lab-embed');
+  await pressInFigure(page, '.pin.failed');
+  await pressInFigure(page, '.try-it');
+  await untilInShadow(page, 'consensus-lab >>> .moment[aria-current] [part~=cell-failed]');
 });
 
 eachBrowser('a line of the algorithm opens the run that fails without it', async ({ open }) => {

@@ -100,47 +100,18 @@ function holdCores() {
   WebAssembly.compileStreaming = (source) => allowed.then(() => real(source));
 }
 
-eachBrowser(
-  'a scenario’s table is shown before its core loads, and matches the lab’s first frame',
-  async ({ open }) => {
-    const page = await open('/tests/data/pages/strict.html', { before: early(holdCores) });
-    await page.waitForSelector('consensus-lab >>> .preview:not(.outline) td', { visible: true });
-    const rows = await page.$$eval('consensus-lab >>> .preview tr', (all) =>
-      all.map((row) => [...row.children].map((cell) => cell.textContent)),
-    );
-    await page.evaluate(() => /** @type {any} */ (window).letCoresIn());
-    const live = await ask(
-      page,
-      ({ lab }, heads) => {
-        const places = heads.map((head) => lab?.setup.columns.findIndex(({ title }) => title === head) ?? -1);
-        return lab?.frame().rows.map(({ name, cells }) => [name, ...places.map((place) => cells[place]?.text)]);
-      },
-      rows[0]?.slice(1) ?? [],
-    );
-    assert.deepEqual(rows.slice(1), live);
-    await poll(() => page.$('consensus-lab >>> .preview')).equal(null);
-  },
-);
-
-eachBrowser('any run shows its table header and nodes before its core loads', async ({ open }) => {
-  const page = await open('/tests/data/pages/far.html', { before: early(holdCores) });
-  const outlineOf = async (/** @type {Record<string, string>} */ properties) => {
-    await page.$eval('consensus-lab', (element, all) => Object.assign(element, all).scrollIntoView(), properties);
-    await page.waitForSelector('consensus-lab >>> .outline th', { visible: true });
-    const named = 'consensus-lab >>> .outline :is(strong, thead th:nth-child(2), tbody th)';
-    return page.$$eval(named, (all) => all.map((part) => part.textContent));
-  };
-  const script = 'title <b>Mine</b> (new)\nprotocol raft\nnodes x y (z)';
-  const scripted = await outlineOf({ script });
-  assert.deepEqual(scripted, ['<b>Mine</b> (new)', 'Role', 'x', 'y']);
-  const toured = await outlineOf({ tour: '1-first-steps' });
+eachBrowser('a slow lab says that it is loading, beside its fallback text', async ({ open }) => {
+  const page = await open('/tests/data/pages/strict.html', { before: early(holdCores) });
+  const notice = () =>
+    page.$eval('consensus-lab', ({ shadowRoot }) => shadowRoot.querySelector('p + slot')?.previousSibling.textContent);
+  await poll(notice).equal('Loading the lab …');
   await page.evaluate(() => /** @type {any} */ (window).letCoresIn());
-  const live = await ask(page, ({ lab }) => [lab?.setup.title, 'Role', lab?.frame().rows.map(({ name }) => name)]);
-  assert.deepEqual(toured, live.flat());
-  await poll(() => page.$('consensus-lab >>> .preview')).equal(null);
+  await poll(() => ask(page, ({ shadowRoot }) => shadowRoot.textContent)).satisfies((text) =>
+    assert.doesNotMatch(text, /Loading/),
+  );
 });
 
-eachBrowser('a lab is prefetched, and any run shows its table before the rendering code loads', async (scene) => {
+eachBrowser('a lab is prefetched, and takes the values that are set while it loads', async (scene) => {
   let letStageIn = () => {};
   const allowed = new Promise((resolve) => {
     letStageIn = () => resolve(undefined);
@@ -162,12 +133,10 @@ eachBrowser('a lab is prefetched, and any run shows its table before the renderi
   assert.deepEqual(cores(), ['/pkg/wasm/raft-sockets/core_bg.wasm']);
 
   await page.$eval('consensus-lab', (element) => element.scrollIntoView());
-  const early = await page.waitForSelector('consensus-lab >>> .preview:not(.outline) p', { visible: true });
-  const sentence = await early?.evaluate((part) => part.textContent);
+  await page.waitForSelector('consensus-lab >>> p', { visible: true });
   await page.$eval('consensus-lab', (element) => Object.assign(element, { frame: 12 }));
   letStageIn();
-  const live = await ask(page, ({ lab, frame }) => [lab?.frame({ frame: 9 }).sentence, frame]);
-  assert.deepEqual(live, [sentence, 12], 'a value set during loading takes effect');
+  await poll(() => ask(page, ({ frame }) => frame)).equal(12);
   assert.equal(cores().length, 1);
 });
 

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFile, readdir } from 'node:fs/promises';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { cards, coreOf, version, outlineOf } from '../../../www/lab/engine/cores.js';
+import { cards, coreOf, version } from '../../../www/lab/engine/cores.js';
 import { plugins, protocols, traces } from '../../../pkg/wasm/protocols.js';
 import { openLab } from '../../support/core.mjs';
 
@@ -147,11 +147,4 @@ test('names are Unicode-normalized', async () => {
   core.enqueue(`crash ${inParts}`, undefined);
   core.run(0, 0);
   assert.equal(core.frame(undefined).rows[0].status, 'crashed');
-});
-
-test('an outline has the title and the first nodes of a script, however it is padded', () => {
-  const script = `${'()\n'.repeat(500_000)}title No#1 (new) # why\nprotocol raft\n nodes a | b (c) # three`;
-  const { title, heads, nodes } = outlineOf(script) ?? {};
-  assert.deepEqual([title, heads?.slice(0, 2), nodes], ['No#1 (new)', ['Node', 'Role'], ['a', 'b']]);
-  assert.deepEqual(['protocol paxos\nnodes a', '{"vars": []}'].map(outlineOf), [null, null]);
 });

@@ -29,7 +29,8 @@ export async function ask(page, ask, ...args) {
       ...args,
     );
     if (found) return found.answer;
-    await until(page, (element) => element.hasAttribute('ready'));
+    // Reading `ready` opens the lab of an element that shows finished cards.
+    await until(page, (element) => element.ready && element.hasAttribute('ready'));
   }
 }
 

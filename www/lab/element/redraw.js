@@ -35,11 +35,11 @@ const RUSH_NODES = 24;
 
 /**
  * @param {Needs<'root' | 'signal' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'send' | 'forks' | 'playback' |
- *   'reflection' | 'showError'>} needs
+ *   'player' | 'reflection' | 'showError'>} needs
  * @returns {Drawing}
  */
 export function createDrawing(needs) {
-  const { root, signal, lab, exclusive, shown, layout, send, forks, playback, reflection, showError } = needs;
+  const { root, signal, lab, exclusive, shown, layout, send, forks, playback, player, reflection, showError } = needs;
   const takeModel = createViewModel();
   const storyLog = createStoryLog(lab);
   const throttle = createThrottle(() => performance.now());
@@ -92,6 +92,7 @@ export function createDrawing(needs) {
     if (shown.isFramed) reflectTool(root.host, shown);
     drawnAt = momentOf(status);
     throttle.drew(drawnAt);
+    player.restIfEnded(model).catch(showError);
   }
 
   function request() {

@@ -21,7 +21,7 @@ import { hasStaticFigure } from './shell/static-figure.js';
 import { isStill } from './scene.js';
 import { createShown, note, tabOf, usualTab } from './view-state.js';
 import { browserTicker } from './playback/ticker.js';
-import { BrokenCoreError } from '../engine/engine-error.js';
+import { BrokenCoreError, EngineError } from '../engine/engine-error.js';
 import { diagnosticOf, messageOf } from '../run/open.js';
 import { createPace } from '../run/play/pace.js';
 import { createPlayback } from '../run/play/playback.js';
@@ -42,8 +42,8 @@ export { loadStyle } from './style.js';
  * @property {string} frames - the frames to show as slides, such as "3,7,9"
  * @property {() => void} reopen - makes the element reopen its run
  * @property {boolean} ownsHash
- * @property {(broken: BrokenCoreError, run: import('../run/saved/record.js').Record) => void} onBroken - called when the
- *   core has crashed, with the last known state of the run
+ * @property {(broken: BrokenCoreError, past: import('../run/open.js').Past, frame: number) => void} onBroken - called
+ *   when the core has crashed, with the last known state of the run
  */
 
 /**
@@ -59,6 +59,7 @@ export { loadStyle } from './style.js';
  * @property {() => Promise<void>} rest - pauses and releases the workers while the element is out of view
  * @property {() => void} wake - resumes after `rest`
  * @property {() => boolean} isPlaying
+ * @property {() => Record<string, boolean>} rulesNow - whether each rule is on at the shown frame
  * @property {() => number} speed
  * @property {boolean} isFree - the cluster runs without a scenario
  * @property {() => {tab: import('../view/commands.js').Tab, unit: 'key' | 'all', removed: number[]}} shownView - the
@@ -153,6 +154,7 @@ export function createStage(host, root, given, opened, signal) {
     keptCards: () => keptCardsOf(lab, shown),
     shownView: () => viewOf(shown),
     isPlaying: playback.isPlaying,
+    rulesNow: () => rulesNow(lab),
     hasActions: () => shown.hasActions,
     speed: playback.speed,
   };
@@ -215,7 +217,7 @@ function assemble(host, root, options, opened, signal) {
   });
   const player = createPlayer({ lab, exclusive, shown, playback, walk, reflection, emit });
   const view = { root, signal, shown, layout };
-  const drawing = createDrawing({ ...view, lab, exclusive, forks, playback, reflection, send, showError });
+  const drawing = createDrawing({ ...view, lab, exclusive, forks, playback, player, reflection, send, showError });
   const menus = createMenus({ ...view, drawing });
   const actions = createActions({ lab, exclusive, playback, shown, forks, emit });
   const parts = { playback, player, walk, actions, menus, drawing };
@@ -242,7 +244,7 @@ function assemble(host, root, options, opened, signal) {
   function showError(error) {
     if (signal.aborted) return;
     if (error instanceof BrokenCoreError) {
-      options.onBroken(error, { ...lab.lastSeen(), isFree, ...viewOf(shown), address: '' });
+      options.onBroken(error, ...lastKnown(lab, shown));
       return;
     }
     const message = messageOf(error);
@@ -264,6 +266,25 @@ function assemble(host, root, options, opened, signal) {
 async function cardsOf(needs) {
   await loadPanes();
   return /** @type {NonNullable<ReturnType<typeof loadedPanes>>} */ (loadedPanes()).settledDeck(needs);
+}
+
+/**
+ * What a new core can restore of a run whose core has crashed, and its frame.
+ * @param {Stage['lab']} lab @param {import('./scene.js').Shown} shown
+ * @returns {[import('../run/open.js').Past, number]}
+ */
+function lastKnown(lab, shown) {
+  const record = { ...lab.lastSeen(), isFree: shown.isFree, ...viewOf(shown), address: '' };
+  const refuse = (/** @type {string} */ reason) => {
+    throw new EngineError('The run could not be restored.', reason);
+  };
+  return [{ record: Promise.resolve(record), refuse }, record.frame];
+}
+
+/** @param {Stage['lab']} lab */
+function rulesNow(lab) {
+  const { rules } = lab.frame();
+  return Object.fromEntries(lab.setup.rules.map((rule, index) => [rule.id, rules[index] ?? rule.default]));
 }
 
 /** What a saved run has of the view state. @param {import('./scene.js').Shown} shown */

@@ -6,5 +6,5 @@
 /** The URL of each core, by key. @type {Record<string, URL>} */
 export const CORES = {};
 
-/** The transport of each scenario that sets one, by id. @type {Record<string, string>} */
-export const TRANSPORTS = {};
+/** The ids of the scenarios whose core is that over sockets. @type {string[]} */
+export const OVER_SOCKETS = [];

@@ -8,6 +8,7 @@
  * @property {(node: number, ticket: number, bytes: Uint8Array) => void} post - sends a batch, starting the node if
  *   necessary
  * @property {(node: number) => void} stop - terminates the node immediately
+ * @property {() => void} [endSpare] - terminates the workers that wait for a node
  * @property {() => number} alive - the number of live nodes
  * @property {() => void} dispose - terminates all nodes
  *
@@ -139,6 +140,12 @@ function send({ worker }, ticket, bytes) {
   worker.postMessage({ ticket, bytes }, [bytes.buffer]);
 }
 
+/** @param {Slot} slot */
+function isOverdue({ awaited }) {
+  const [oldest = Infinity] = awaited.values();
+  return performance.now() - oldest > RESPONSE_TIMEOUT_MS;
+}
+
 /** @param {Slot} slot @param {object} program - the worker's first message */
 function boot(slot, program) {
   slot.worker.postMessage(program);
@@ -186,11 +193,7 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
   }
 
   function checkTimeouts() {
-    const now = performance.now();
-    for (const [node, { awaited }] of [...slots]) {
-      const [oldest = now] = awaited.values();
-      if (now - oldest > RESPONSE_TIMEOUT_MS) fail(node, 'it has not answered for 10 s');
-    }
+    for (const [node, slot] of [...slots]) if (isOverdue(slot)) fail(node, 'it has not answered for 10 s');
   }
 
   /** @param {number} node @returns {Slot} */
@@ -227,6 +230,12 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
     return slot;
   }
 
+  function endSpare() {
+    options.reserve?.end();
+    spare?.terminate();
+    spare = null;
+  }
+
   return {
     engine: 'workers',
     post(node, ticket, bytes) {
@@ -245,10 +254,9 @@ export async function inWorkers(module, key, { onAnswer, onFailure }, options = 
     },
     stop: end,
     alive: () => slots.size + (spare ? 1 : 0),
+    endSpare,
     dispose() {
-      options.reserve?.end();
-      spare?.terminate();
-      spare = null;
+      endSpare();
       for (const node of [...slots.keys()]) end(node);
       release();
     },

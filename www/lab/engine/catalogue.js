@@ -1,14 +1,14 @@
 /**
- * Fetches the files of built-in scenarios by id, and caches them for the page's lifetime.
+ * Fetches the scripts of built-in scenarios by id, and caches them for the page's lifetime.
  */
 
-import { FOLDERS } from './bundled.js';
+import { storyAddress } from './story-address.js';
 import { SCENARIOS } from './files.js';
 import { download } from './engine-error.js';
 
 /** A bundler renames the scenario list, and does not copy the files next to it. */
 const IS_BUNDLED = !SCENARIOS.pathname.endsWith('/scenarios.json');
-const ID = /^([\w-]+)\/([\w-]+)$/;
+const ID = /^[\w-]+\/[\w-]+$/;
 
 /** @type {Map<string, Promise<string | null>>} */
 const cache = new Map();
@@ -18,21 +18,11 @@ const cache = new Map();
  * @returns {Promise<string | null>} the script, or null if there is no such file and the list must be consulted
  */
 export async function loadScenario(id) {
-  if (IS_BUNDLED) return (await loadPrerendered(id))?.script ?? null;
-  return ID.test(id) ? textAt(new URL(`scenarios/${id}.txt`, SCENARIOS)) : null;
-}
-
-/**
- * Loads a scenario's script and prerendered tables.
- * @param {string} id
- * @returns {Promise<{script: string, tables: Record<string, unknown>} | null>} `tables` is keyed by `start-at`
- */
-export async function loadPrerendered(id) {
-  const [, folder, name] = ID.exec(id) ?? [];
-  if (!folder || !name) return null;
+  if (!ID.test(id)) return null;
+  if (!IS_BUNDLED) return textAt(new URL(`scenarios/${id}.txt`, SCENARIOS));
   try {
-    const url = IS_BUNDLED ? (await FOLDERS[folder]?.())?.default[name] : new URL(`previews/${id}.json`, SCENARIOS);
-    return JSON.parse((url && (await textAt(url))) ?? 'null');
+    const url = await storyAddress(id);
+    return JSON.parse((url && (await textAt(url))) ?? 'null')?.script ?? null;
   } catch {
     // The caller falls back to the list, which reports any error.
     return null;

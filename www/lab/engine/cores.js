@@ -5,7 +5,7 @@
 
 import { plugins, protocols, traces, version } from '../../../pkg/wasm/protocols.js';
 import { fetchFile } from './files.js';
-import { argumentOf, firstNodesOf, isScript, whatRuns } from './script-text.js';
+import { isScript, whatRuns } from './script-text.js';
 import { EngineError, withTimeout } from './engine-error.js';
 
 export { version };
@@ -50,20 +50,6 @@ export function coreOf(script, over) {
   const transport = over || own;
   const [first, ...others] = coresOf([protocol, cards[0]?.key].find((key) => coresOf(key).length > 0));
   return (others.find((core) => core.transport === transport) ?? first)?.key ?? '';
-}
-
-/**
- * The parts of a run's table that are known without a core. `heads` are the protocol's default columns.
- * @typedef {{title: string, heads: string[], nodes: string[]}} Outline
- */
-
-/** @param {string} script @returns {Outline | null} null for a trace or an unknown protocol */
-export function outlineOf(script) {
-  const key = coreOf(script);
-  const core = protocols.find((one) => one.key === key);
-  const { protocol } = whatRuns(script);
-  if (!core || (protocol && protocol !== core.card.key)) return null;
-  return { title: argumentOf(script, 'title') || core.card.title, heads: core.heads, nodes: firstNodesOf(script) };
 }
 
 /**

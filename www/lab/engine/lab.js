@@ -4,16 +4,7 @@
  */
 
 import { inPage, inWorkers, reserveWorkers } from './bus.js';
-import {
-  cards,
-  cardsWith,
-  isForCustomCore,
-  isShipped,
-  loadCore,
-  loadCustomCore,
-  outlineOf,
-  resetCore,
-} from './cores.js';
+import { cards, cardsWith, isForCustomCore, isShipped, loadCore, loadCustomCore, resetCore } from './cores.js';
 import {
   abandon,
   createDrive,
@@ -39,7 +30,7 @@ import { DEFAULT_SEED, linesWithout, parserOf, textOf } from './script.js';
 import { withTimeout } from './engine-error.js';
 import { withCrashGuard } from './crash-guard.js';
 
-export { LabError, outlineOf };
+export { LabError };
 export { loadBuiltIn as loadChecker } from './explaining.js';
 export { pluginSource } from './plugins.js';
 
@@ -59,7 +50,6 @@ export { pluginSource } from './plugins.js';
  *   script itself, as a saved failure or a recording
  * @property {AbortSignal} [signal]
  * @property {URL | string} [workerUrl]
- * @property {(outline: import('./cores.js').Outline) => void} [onOutline] - called before the core is loaded
  */
 
 /**
@@ -158,8 +148,6 @@ async function openWith(script, options) {
   const custom = options.core && typeof options.core === 'string' ? await loadCustomCore(options.core) : null;
   const own = custom && isForCustomCore(custom, script) ? custom : null;
   const plugin = own ? null : await pluginFor(script, options.core);
-  const outline = own || plugin ? null : outlineOf(script);
-  if (outline) options.onOutline?.(outline);
   const loaded = own ?? plugin ?? (await loadCore(script, options.transport));
   const text =
     options.transport && script.trim() !== '' ? overTransport(loaded.glue, script, options.transport) : script;
@@ -232,7 +220,7 @@ async function openWith(script, options) {
       setup.columns = core.view({ of: 'columns' });
     },
     rest: () => {
-      options.reserve?.end();
+      bus.endSpare?.();
       return rest(drive);
     },
     dispose: () => dispose(drive),

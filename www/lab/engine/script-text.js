@@ -34,9 +34,6 @@ export function nodesOf(script) {
   return argumentOf(script, 'nodes')?.match(/[^\s|()]+/g) ?? [];
 }
 
-/** The same without those in parentheses, which start later. @param {string} script */
-export const firstNodesOf = (script) => nodesOf(script.replace(/\([^()\n]*\)/g, ''));
-
 /** @param {string} script */
 export const hasRecording = (script) => script.includes('\n> recording ');
 

@@ -16,8 +16,7 @@ import { fullIds } from './saved/short-id.js';
 /** @typedef {import('../engine/plugins.js').Plugin} Plugin */
 /**
  * @typedef {(script: string, options?: {engine?: 'workers' | 'in-page', seed?: string, transport?: string, core?:
- *   string | Plugin, signal?: AbortSignal, onOutline?: Wanted['onOutline'], settings?: string | null,
- *   isChecked?: boolean}) => Promise<Lab>} OpenLab
+ *   string | Plugin, signal?: AbortSignal, settings?: string | null, isChecked?: boolean}) => Promise<Lab>} OpenLab
  */
 /** @typedef {{id: string, title: string, protocol: string, verdict: string, text: string}} Scenario */
 /**
@@ -49,8 +48,6 @@ import { fullIds } from './saved/short-id.js';
  * @property {Past | null} past - a saved run to restore; takes precedence over everything else
  * @property {Engine | null} opener - a replacement for lab.js
  * @property {import('./saved/journal.js').Watcher} [watcher] - receives progress while replaying to the requested frame
- * @property {(outline: import('../engine/cores.js').Outline) => void} [onOutline] - called with the run's outline
- *   before its core has loaded
  */
 
 /**
@@ -258,10 +255,9 @@ async function place(lab, { frame, startAt, watcher }, signal) {
  * @param {Wanted} wanted
  * @param {AbortSignal} signal
  */
-function engineOptions({ engine, core, plugin, seed, onOutline }, signal) {
+function engineOptions({ engine, core, plugin, seed }, signal) {
   return {
     signal,
-    ...(onOutline ? { onOutline } : {}),
     ...(engine ? { engine } : {}),
     ...(plugin || core ? { core: plugin ?? core } : {}),
     ...(seed ? { seed } : {}),

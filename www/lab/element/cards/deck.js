@@ -42,7 +42,7 @@ export async function settledDeck({ exclusive, drawing, send, signal }) {
 }
 
 /** @param {Scene} scene @param {Tables} series @returns {Promise<import('../../../viewer/index.js').Deck>} */
-async function deckOf(scene, series) {
+export async function deckOf(scene, series) {
   const indices = upToShown(scene, series, CARDS_MAX);
   const strip = stripOf(scene, series);
   const cards = (await cardsOf(scene, series, indices, strip.hasPictures)).map((card) => ({

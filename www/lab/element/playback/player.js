@@ -19,6 +19,7 @@ export function createPlayer({ lab, exclusive, shown, playback, walk, reflection
   let isInterrupted = false;
   /** The cluster of a live card has paused, because it had nothing to do. */
   let isIdle = false;
+  let hasEndedWorkers = false;
 
   function play() {
     if (playback.isPlaying()) return;
@@ -86,6 +87,16 @@ export function createPlayer({ lab, exclusive, shown, playback, walk, reflection
       if (lab.realTime?.isRunning) return;
       isInterrupted = playback.isPlaying();
       if (isInterrupted) playback.pause('unseen');
+      await exclusive(lab.rest);
+    },
+    /**
+     * Terminates the workers of an embedded script once it has ended. The reader's next action starts them again.
+     * @param {import('../../run/view-model.js').ViewModel} model
+     */
+    async restIfEnded({ isToRun, isPlaying, status }) {
+      const isEnded = !isToRun || status.endMs === lab.setup.endMs;
+      if (hasEndedWorkers || !isEnded || isPlaying || shown.isFramed || shown.isFree || shown.hasActions) return;
+      hasEndedWorkers = true;
       await exclusive(lab.rest);
     },
     /** Resumes if `rest` interrupted playback. */

@@ -1,14 +1,10 @@
 /**
- * Opens the element's run without loading the rendering code, and shows a plain preview table as soon as one is
- * available.
+ * Opens the element's run without loading the rendering code.
  */
 
 import { hasStaticFigure } from './static-figure.js';
 import { isUntitledTrace } from '../../engine/script-text.js';
 import { loadDiagrams, loadPanes, loadTools, loadView } from '../load-parts.js';
-import { columnsAt } from '../table/columns.js';
-import { showOutline, showPreview, wantsPreview } from './preview.js';
-import { loadPrerendered } from '../../engine/catalogue.js';
 import { withTimeout } from '../../engine/engine-error.js';
 import { homeOf } from '../../run/homes.js';
 import { openWanted } from '../../run/open.js';
@@ -16,9 +12,8 @@ import { ownPlugin } from '../../run/plugin-code.js';
 import { readStops, recordStops } from '../../run/play/stops.js';
 import { readWritten } from '../../run/time/written-tables.js';
 import { plainTitle } from '../../text/about.js';
-import { cellsOf } from '../../text/tables.js';
 
-export { untilParsed, wantedBy } from './wanted.js';
+export { wantedBy } from './wanted.js';
 
 /**
  * Replaces the lab with a status panel that has the given button.
@@ -27,10 +22,8 @@ export { untilParsed, wantedBy } from './wanted.js';
 
 /** Progress is shown if reaching the requested frame takes longer than this. */
 const PROGRESS_AFTER_MS = 1000;
-/** A run that opens sooner than this needs no outline: it would only flash. */
-const OUTLINE_AFTER_MS = 150;
-/** Timeout for waiting on a paint: an off-screen iframe is never painted. */
-const PAINT_MAX_MS = 1000;
+/** A run that opens sooner than this needs no notice: it would only flash. */
+const NOTICE_AFTER_MS = 300;
 
 /**
  * @param {HTMLElement} host
@@ -39,13 +32,13 @@ const PAINT_MAX_MS = 1000;
  * @param {AbortSignal} signal
  */
 export async function openRun(host, given, show, signal) {
+  setTimeout(() => signal.aborted || showLoading(host), NOTICE_AFTER_MS);
   const isFull = host.getAttribute('controls') === 'full';
   const parts = isFull ? loadTools() : loadView(host.getAttribute('view') ?? '');
   // A failure is reported below, where it is awaited.
   parts?.catch(() => {});
   const extras = given.tour ? await withTimeout(import('../extras.js'), 'The tour could not be loaded.') : null;
-  const { onOutline, cancel } = outliner(host, signal);
-  const chapter = await extras?.openChapter(host, { ...given, wanted: { ...given.wanted, onOutline } }, signal);
+  const chapter = await extras?.openChapter(host, given, signal);
   const { wanted, frames: chosen } = chapter?.options ?? given;
   const frames = readStops(chosen);
   const frame = wanted.frame ?? frames[0] ?? null;
@@ -54,8 +47,8 @@ export async function openRun(host, given, show, signal) {
   const allowsBrokenStory = wanted.text !== null || Boolean(wanted.src) || host.getAttribute('view') === 'over-time';
   // The lab's page checks what its user types. Any other text that it sets may come from a stored run.
   const isChecked = !chapter && (wanted.text === null ? Boolean(wanted.src) : !host.hasAttribute('data-framed'));
-  const asked = { ...wanted, frame, allowsBrokenStory, isChecked, watcher, onOutline };
-  const opened = await openWanted(asked, signal).finally(cancel);
+  const asked = { ...wanted, frame, allowsBrokenStory, isChecked, watcher };
+  const opened = await openWanted(asked, signal);
   if (signal.aborted) opened.lab.dispose();
   signal.throwIfAborted();
   opened.lab.setup.title = plainTitle(opened.lab.setup);
@@ -140,56 +133,13 @@ function nameTrace(setup, file) {
 }
 
 /**
- * Shows the table's outline if the run is slow to open.
+ * Says that the lab is on its way, unless the element shows more than its fallback text. The lab's page says so itself.
  * @param {HTMLElement} host
- * @param {AbortSignal} signal
  */
-function outliner(host, signal) {
-  let timer = 0;
-  const cancel = () => clearTimeout(timer);
-  const onOutline = (/** @type {import('../../engine/cores.js').Outline} */ outline) => {
-    cancel();
-    // The full lab page has its own loading indicator.
-    if (host.matches('[hash="own"][controls="full"]')) return;
-    timer = window.setTimeout(() => showOutline(host, outline, signal), OUTLINE_AFTER_MS);
-  };
-  return { onOutline, cancel };
-}
-
-/**
- * Shows a scenario's prerendered table, which needs no core.
- * @param {HTMLElement} host
- * @param {import('../../run/open.js').Wanted} wanted
- * @param {AbortSignal} signal
- */
-export async function showPrerendered(host, { scenario, startAt, text, frame, src, rules, seed, transport }, signal) {
-  // Only the default run, frame and columns are prerendered.
-  if (host.getAttribute('columns')) return;
-  if (!scenario || text !== null || frame !== null || src || rules || seed || transport) return;
-  const preview = (await loadPrerendered(scenario))?.tables[startAt];
-  if (preview) await showPreview(host, /** @type {import('./preview.js').Preview} */ (preview), signal);
-}
-
-/**
- * Shows the current table and waits for it to be painted, because the first full render takes much longer.
- * @param {HTMLElement} host
- * @param {import('../../engine/messages.js').Lab} lab
- * @param {AbortSignal} signal
- */
-export async function showOpened(host, lab, signal) {
-  if (document.hidden || !wantsPreview(host)) return;
-  const { setup } = lab;
-  const frame = lab.frame();
-  const cells = cellsOf(setup, frame, columnsAt(setup, frame, host.getAttribute('columns') ?? ''));
-  await showPreview(host, { title: setup.title, sentence: frame.sentence, ...cells }, signal);
-  await new Promise((painted) => {
-    const late = setTimeout(painted, PAINT_MAX_MS);
-    const next = () => {
-      clearTimeout(late);
-      setTimeout(painted);
-    };
-    requestAnimationFrame(() => requestAnimationFrame(next));
-  });
+function showLoading(host) {
+  const root = /** @type {ShadowRoot} */ (host.shadowRoot);
+  if (host.hasAttribute('data-framed') || hasStaticFigure(host) || !root.firstElementChild?.matches('slot')) return;
+  root.prepend(Object.assign(document.createElement('p'), { textContent: 'Loading the lab …' }));
 }
 
 /**

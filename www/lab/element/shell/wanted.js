@@ -40,8 +40,3 @@ function hasLostScript(host, script) {
   if (script !== null) return script.trim() === '';
   return host.querySelector('.lab-figure') !== null || /^\s*protocol +\w+\s*$/m.test(host.textContent ?? '');
 }
-
-/** Until the page has been parsed, an element may have only some of its children. */
-export function untilParsed() {
-  return document.readyState === 'loading' && new Promise((go) => document.addEventListener('readystatechange', go));
-}

@@ -61,9 +61,6 @@ export async function openChapter(host, options, signal) {
   const own = { text: null, src: null, transport: null, rules: '', frame: null, fragment: '', seed: null };
   const wanted = { ...options.wanted, ...own, scenario: chapter.scenario, startAt: chapter.at };
   const scenario = await wantedScript(engine, wanted, signal);
-  // Editing the script waits for the core.
-  const outline = engine.outlineOf(scenario);
-  if (outline) wanted.onOutline?.({ ...outline, title: tour.title });
   const text = await scriptOf(scenario, chapter, tour.title);
   /** @type {import('./tour-card.js').Owner['turn']} */
   const turn = (id, to) => {

@@ -1,0 +1,104 @@
+// Reads the `<consensus-lab>` elements of a built page, and says which of the package's files they can load.
+// Where the HTML does not tell which run an element will open, it gets all files.
+
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
+
+/**
+ * @typedef {object} Needs
+ * @property {string[]} patterns  of files in the package
+ * @property {string} [protocol]  that of its lab, if that can open and runs no other
+ */
+/** @typedef {{key: string, transport: string, card: {key: string}}[]} Cores */
+
+const ELEMENT = /<consensus-lab((?:\s(?:"[^"]*"|'[^']*'|[^"'>])*)?)>(.*?)<\/consensus-lab\s*>/gs;
+const ATTRIBUTE = /([^\s=]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S+)))?/g;
+const INLINE_SCRIPT =
+  /<(?:pre\s[^>]*\blab-script\b|script\s[^>]*text\/consensus-lab(?!-))[^>]*>(.*?)<\/(?:pre|script)>/s;
+const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
+
+/** A built figure with only these attributes never opens its lab by itself. */
+const OF_FIGURES = ['frame', 'frames', 'seed', 'label', 'view', 'controls', 'plugin'];
+/** These let an element open a run that its page does not name. */
+const OPEN_ENDED = ['tour', 'hash', 'core'];
+
+/** The files of every lab that opens, without the other ways to load the element. */
+const LAB = ['!(only-*|consensus-lab|consensus_lab*|viewer|plugin-host).js', 'runtime/node-worker.js', '*.txt'];
+const CHECKER = ['checker/core.js', 'checker/*.wasm'];
+const PLUGINS = ['plugin-host.js', 'plugin{,-tools}/{glue.js,*.wasm,LICENSE-*}', 'runtime/plugin/*.wasm'];
+/** The lists that lead from a lab's rules to the library. */
+export const LISTS = { results: 'rule-results.json', tours: 'tours.json' };
+const LIBRARY = ['viewer.js', 'scenarios.json', ...Object.values(LISTS), 'scenarios/*/*.txt', 'stories/*/*.json'];
+/** @type {Needs} */
+const EVERYTHING = { patterns: [...LAB, ...CHECKER, ...PLUGINS, ...LIBRARY, '{wasm,runtime}/*/*.wasm'] };
+
+/** What shows a built figure with its controls. @returns {string[]} */
+export function figureFiles() {
+  const scripts = new Set(['element.js', ...globSync('finished-cards-*.js', { cwd: PACKAGE })]);
+  // The loop also visits what it adds.
+  for (const file of scripts) {
+    const imported = readFileSync(path.join(PACKAGE, file), 'utf8').match(STATIC_IMPORT) ?? [];
+    for (const name of imported) scripts.add(path.posix.normalize(name));
+  }
+  // The style sheet is first, because it marks a folder as the lab's.
+  return ['embed.css', ...scripts, 'LICENSE-APACHE', 'LICENSE-MIT'];
+}
+
+/**
+ * @param {{file: string, html: string}} page
+ * @param {string} site  the folder that has it
+ * @param {Cores} cores
+ * @returns {Needs[]} those of each element
+ */
+export function needsOfPage(page, site, cores) {
+  return [...page.html.matchAll(ELEMENT)].map(([, tag = '', content = '']) => {
+    const pairs = [...tag.matchAll(ATTRIBUTE)].map(([, name = '', ...values]) => [name.toLowerCase(), values.join('')]);
+    /** @type {Record<string, string>} */
+    const attributes = Object.fromEntries(pairs);
+    const isPlainFigure = content.includes('lab-controls') && pairs.every(([name = '']) => OF_FIGURES.includes(name));
+    if (isPlainFigure && attributes['controls'] === 'none') return { patterns: [] };
+    if (OPEN_ENDED.some((name) => name in attributes)) return EVERYTHING;
+    const { src, scenario, transport } = attributes;
+    const inline = INLINE_SCRIPT.exec(content)?.[1]?.replace(/&#(10|xa);/gi, '\n');
+    if (inline !== undefined) return needsOfScript(inline, transport, cores);
+    if (src) return needsOfScript(textOf(filesAt(src, page.file, site)), transport, cores);
+    if (!scenario || !/^[\w-]+\/[\w-]+$/.test(scenario)) return EVERYTHING;
+    const file = `scenarios/${scenario}.txt`;
+    const needs = needsOfScript(textOf([path.join(PACKAGE, file)]), transport, cores);
+    return { ...needs, patterns: [...needs.patterns, file, `stories/${scenario}.json`, 'viewer.js'] };
+  });
+}
+
+/** @param {string} script @param {string | undefined} given  the element's transport @param {Cores} cores @returns {Needs} */
+function needsOfScript(script, given, cores) {
+  const wordAfter = (/** @type {string} */ head) =>
+    new RegExp(`^[ \\t]*${head}[ \\t]+([\\w-]+)`, 'm').exec(script)?.[1];
+  const protocol = wordAfter('protocol');
+  if (protocol === undefined) return EVERYTHING;
+  const own = cores.filter(({ card }) => card.key === protocol);
+  const core = own.find(({ transport }) => transport === (given || wordAfter('transport'))) ?? own[0];
+  const patterns = core ? [...CHECKER, `{wasm,runtime}/${core.key}/*.wasm`] : PLUGINS;
+  // `rules` is applied by the core of the script's own transport.
+  const usual = given && own.length > 0 ? needsOfScript(script, undefined, cores).patterns : [];
+  return { protocol, patterns: [...LAB, ...patterns, ...usual] };
+}
+
+/**
+ * The files that an address may mean. One from the server's root may begin with the path under which the site is served.
+ * @param {string} address @param {string} page @param {string} site
+ */
+function filesAt(address, page, site) {
+  const parts = address.replace(/[?#].*/, '').split('/');
+  if (address.includes(':') || address.startsWith('//')) return [];
+  if (parts[0] !== '') return [path.join(path.dirname(page), ...parts)];
+  return parts.map((_, start) => path.join(site, ...parts.slice(start)));
+}
+
+/** The text of the first file that exists, or else none. @param {string[]} files */
+function textOf(files) {
+  const file = files.find((one) => existsSync(one) && statSync(one).isFile());
+  return file ? readFileSync(file, 'utf8') : '';
+}

@@ -1,0 +1,119 @@
+// `node story-writer.mjs LIST FOLDER MODULE…`: writes the files of story-files.mjs, for the stories that those modules run.
+
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { deckOf } from '../../www/lab/element/cards/deck.js';
+import { chooseTables } from '../../www/lab/element/cards/table-series.js';
+import { noteUsedColumns } from '../../www/lab/element/table/columns.js';
+import { createShown } from '../../www/lab/element/view-state.js';
+import { coreOf, isShipped } from '../../www/lab/engine/cores.js';
+import { argumentOf, brokenStoriesOf } from '../../www/lab/engine/script-text.js';
+import { openWanted } from '../../www/lab/run/open.js';
+import { createViewModel } from '../../www/lab/run/view-model.js';
+import { plainTitle } from '../../www/lab/text/about.js';
+
+/** The key of the module that runs the shipped plug-ins. */
+const PLUGIN = 'plugin';
+const ROLE_TONES = ['leader', 'follower', 'candidate', 'joining'];
+/** A reader who has only just arrived. */
+const VIEW = /** @type {const} */ ({
+  unit: 'key',
+  isFollowing: false,
+  positionMs: 0,
+  ranMs: Infinity,
+  isPlaying: false,
+  isLive: false,
+  speed: 1,
+  rate: 1,
+  isUntouched: true,
+});
+
+globalThis.fetch = async (url) => new Response(readFileSync(new URL(String(url))));
+
+/**
+ * The viewer has no menu of columns, and those that a card does not show are most of its bytes. The picture reads the term,
+ * and finds a node's role and its violation among all its cells.
+ * @template {import('../../www/viewer/cards/card.js').Card} Card
+ * @param {Card} card
+ * @returns {Card}
+ */
+function withoutUnseenColumns(card) {
+  const isSeen = (/** @type {number} */ index) =>
+    card.shown.some((shown) => shown.index === index) ||
+    ['term', 'role'].includes(card.columns[index]?.kind ?? '') ||
+    card.rows.some(({ cells }) => cells[index]?.isFailed || ROLE_TONES.includes(cells[index]?.tone ?? ''));
+  const kept = [...card.columns.keys()].filter(isSeen);
+  return {
+    ...card,
+    columns: kept.map((index) => card.columns[index]),
+    shown: card.shown.map((shown) => ({ ...shown, index: kept.indexOf(shown.index) })),
+    rows: card.rows.map((row) => ({ ...row, cells: row.cells.filter((_, index) => kept.includes(index)) })),
+  };
+}
+
+/**
+ * The cards of a script's own tables.
+ * @param {string} text
+ * @param {string} rules - the element's attribute
+ */
+async function storyDeck(text, rules) {
+  /** @type {import('../../www/lab/run/open.js').Wanted} */
+  const wanted = {
+    text,
+    rules,
+    allowsBrokenStory: true,
+    startAt: 'end',
+    engine: 'in-page',
+    fragment: '',
+    scenario: null,
+    src: null,
+    seed: null,
+    transport: null,
+    frame: null,
+    past: null,
+    opener: null,
+  };
+  const opened = await openWanted(wanted, new AbortController().signal);
+  const { lab } = opened;
+  lab.setup.title = plainTitle(lab.setup);
+  const written = lab.writtenTables();
+  lab.seek(written[0]?.frame ?? 0);
+  const look = /** @type {any} */ ({ tab: 'over-time', controls: 'mini', wanted });
+  const shown = createShown(
+    { ...opened, isPlaced: false, wanted, written, stops: [], chapter: undefined, own: null },
+    look,
+  );
+  shown.written = written;
+  shown.recorded.add(0);
+  for (const table of written) {
+    const frame = lab.frame(table);
+    shown.rowsMax = Math.max(shown.rowsMax, frame.rows.length);
+    noteUsedColumns({ shown, model: { frame } });
+  }
+  // Nothing is drawn, so the scene needs no layout.
+  const scene = /** @type {any} */ ({ lab, shown, model: createViewModel()(lab, VIEW) });
+  const deck = await deckOf(scene, chooseTables(scene));
+  lab.dispose();
+  return { ...deck, cards: deck.cards.map(withoutUnseenColumns) };
+}
+
+const [list = '', folder = '', ...modules] = process.argv.slice(2);
+/** @type {ReturnType<typeof import('./scenarios.mjs').allScenarios>} */
+const scenarios = JSON.parse(readFileSync(list, 'utf8'));
+for (const { id, protocol, text } of scenarios) {
+  if (argumentOf(text, 'table') === undefined) continue;
+  if (!modules.includes(isShipped(protocol) ? PLUGIN : coreOf(text))) continue;
+  /** @type {import('../../www/lab/element/shell/finished-cards.js').StoryFile} */
+  const file = { script: text, decks: {} };
+  for (const off of [[], ...brokenStoriesOf(text)]) {
+    const rules = off
+      .map((rule) => `${rule}:off`)
+      .sort()
+      .join(' ');
+    file.decks[rules] = await storyDeck(text, rules).catch((cause) => {
+      throw new Error(`The story ${id} cannot be told: ${cause.message}`, { cause });
+    });
+  }
+  mkdirSync(path.join(folder, protocol), { recursive: true });
+  writeFileSync(path.join(folder, `${id}.json`), JSON.stringify(file));
+}
