@@ -303,15 +303,28 @@ function copyFiles(site) {
 /** The address of a copied file. @param {string} base - the site's path on its server @param {string} file */
 const addressOf = (base, file) => `${base.replace(/\/$/, '')}/${LANGUAGE}/${file}`;
 
-/** The tags that load the copied files. @param {string} base @returns {[string, Record<string, string>][]} */
-const headTags = (base) => [
-  ['link', { rel: 'stylesheet', href: addressOf(base, 'embed.css') }],
-  ['script', { type: 'module', src: addressOf(base, 'element.js') }],
-];
+/** @param {string} name - of a file in this package */
+const inPackage = (name) => fileURLToPath(new URL(`../${name}`, import.meta.url));
+
+/**
+ * The tags that load the copied files. Without the preloads, the controls would take two more round trips.
+ * @param {string} base
+ * @returns {[tag: string, attributes: Record<string, string>][]}
+ */
+function headTags(base) {
+  /** @type {ReturnType<typeof headTags>} */
+  const tags = [['link', { rel: 'stylesheet', href: addressOf(base, 'embed.css') }]];
+  for (const file of JSON.parse(readFileSync(inPackage('figure-scripts.json'), 'utf8'))) {
+    const url = addressOf(base, file);
+    tags.push(
+      file === 'element.js' ? ['script', { type: 'module', src: url }] : ['link', { rel: 'modulepreload', href: url }],
+    );
+  }
+  return tags;
+}
 
 /** A development server has no built pages to read, so it takes all files from the package. */
-const sourceFiles = () =>
-  ['element.js', 'embed.css'].map((file) => fileURLToPath(new URL(`../${file}`, import.meta.url)));
+const sourceFiles = () => ['element.js', 'embed.css'].map(inPackage);
 
 /** @param {any} [config] - VitePress's */
 export function vitePressLab(config = {}) {

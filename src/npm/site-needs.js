@@ -1,7 +1,7 @@
 // Reads the `<consensus-lab>` elements of a built page, and says which of the package's files they can load.
 // Where the HTML does not tell which run an element will open, it gets all files.
 
-import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -18,7 +18,6 @@ const ELEMENT = /<consensus-lab((?:\s(?:"[^"]*"|'[^']*'|[^"'>])*)?)>(.*?)<\/cons
 const ATTRIBUTE = /([^\s=]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S+)))?/g;
 const INLINE_SCRIPT =
   /<(?:pre\s[^>]*\blab-script\b|script\s[^>]*text\/consensus-lab(?!-))[^>]*>(.*?)<\/(?:pre|script)>/s;
-const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
 
 /** A built figure with only these attributes never opens its lab by itself. */
 const OF_FIGURES = ['frame', 'frames', 'seed', 'label', 'view', 'controls', 'plugin'];
@@ -37,12 +36,7 @@ const EVERYTHING = { patterns: [...LAB, ...CHECKER, ...PLUGINS, ...LIBRARY, '{wa
 
 /** What shows a built figure with its controls. @returns {string[]} */
 export function figureFiles() {
-  const scripts = new Set(['element.js', ...globSync('finished-cards-*.js', { cwd: PACKAGE })]);
-  // The loop also visits what it adds.
-  for (const file of scripts) {
-    const imported = readFileSync(path.join(PACKAGE, file), 'utf8').match(STATIC_IMPORT) ?? [];
-    for (const name of imported) scripts.add(path.posix.normalize(name));
-  }
+  const scripts = JSON.parse(readFileSync(path.join(PACKAGE, 'figure-scripts.json'), 'utf8'));
   // The style sheet is first, because it marks a folder as the lab's.
   return ['embed.css', ...scripts, 'LICENSE-APACHE', 'LICENSE-MIT'];
 }

@@ -80,6 +80,7 @@ async function bundleElement(keys) {
   });
   importAtOnce(metafile, 'pkg/element.js');
   writeSingleProtocolEntries(keys);
+  writeFigureScripts(metafile);
   await bundleViewer();
   await bundleWorker(PKG);
   await bundlePluginHost(PKG);
@@ -90,6 +91,20 @@ async function bundleElement(keys) {
     writeFileSync(path.join(PKG, name), readText(path.join(ROOT, name)));
   }
   writeFileSync(CHANGELOG, readText(path.join(ROOT, 'CHANGELOG.md')));
+}
+
+/**
+ * Lists the scripts that give a built figure its controls, so that a site can copy and preload just those.
+ * @param {import('esbuild').Metafile} metafile
+ */
+function writeFigureScripts({ outputs }) {
+  const files = new Set(Object.keys(outputs).filter((file) => /\/(element|finished-cards-\w+)\.js$/.test(file)));
+  // The loop also visits what it adds.
+  for (const file of files) {
+    for (const { path: other, kind } of outputs[file]?.imports ?? []) if (kind === 'import-statement') files.add(other);
+  }
+  const names = [...files].map((file) => path.posix.basename(file));
+  writeFileSync(path.join(PKG, 'figure-scripts.json'), `${JSON.stringify(names)}\n`);
 }
 
 /** `consensus-lab/viewer` is one file with its styles, which shares no chunk with the element. */

@@ -2,13 +2,13 @@
  * Fetches the scripts of built-in scenarios by id, and caches them for the page's lifetime.
  */
 
-import { storyAddress } from './story-address.js';
+import { FOLDERS } from './bundled.js';
 import { SCENARIOS } from './files.js';
 import { download } from './engine-error.js';
 
 /** A bundler renames the scenario list, and does not copy the files next to it. */
 const IS_BUNDLED = !SCENARIOS.pathname.endsWith('/scenarios.json');
-const ID = /^[\w-]+\/[\w-]+$/;
+const ID = /^([\w-]+)\/([\w-]+)$/;
 
 /** @type {Map<string, Promise<string | null>>} */
 const cache = new Map();
@@ -18,10 +18,12 @@ const cache = new Map();
  * @returns {Promise<string | null>} the script, or null if there is no such file and the list must be consulted
  */
 export async function loadScenario(id) {
-  if (!ID.test(id)) return null;
+  const [, folder, name] = ID.exec(id) ?? [];
+  if (!folder || !name) return null;
   if (!IS_BUNDLED) return textAt(new URL(`scenarios/${id}.txt`, SCENARIOS));
   try {
-    const url = await storyAddress(id);
+    // Only a story has a file there.
+    const url = (await FOLDERS[folder]?.())?.default[name];
     return JSON.parse((url && (await textAt(url))) ?? 'null')?.script ?? null;
   } catch {
     // The caller falls back to the list, which reports any error.

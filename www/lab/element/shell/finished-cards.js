@@ -3,7 +3,7 @@
  * A built figure has them as HTML. A story of the library has them in a file, for the viewer.
  */
 
-import { storyAddress } from '../../engine/story-address.js';
+import { FOLDERS } from '../../engine/bundled.js';
 import { fetchFile } from '../../engine/files.js';
 import { fetchCss } from '../../../viewer/css.js';
 import { addFigureControls } from '../../../viewer/figure/controls.js';
@@ -60,7 +60,9 @@ async function ensureEmbedStyle(place) {
 /** @param {ConsensusLab} host @param {AbortSignal} signal @param {TryIt | null} tryIt */
 async function showStory(host, signal, tryIt) {
   // An inline script takes precedence over `scenario`.
-  const url = host.querySelector('script, .lab-script') ? undefined : await storyAddress(host.scenario);
+  if (host.querySelector('script, .lab-script')) return false;
+  const [folder = '', name = ''] = host.scenario.split('/');
+  const url = (await FOLDERS[folder]?.())?.default[name];
   if (!url) return false;
   const [response, { showCards }] = await Promise.all([fetchFile(url, signal), import('../../../viewer/index.js')]);
   /** @type {StoryFile} */
