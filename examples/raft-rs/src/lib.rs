@@ -212,7 +212,12 @@ impl Plugin for Node {
                 start("fresh", "a fresh cluster", "nodes a b c\nspacing 0s\nrun 0s"),
                 start("elected", "an elected leader", "nodes a b c\nspacing 0s\nat 0s force election at a\nrun 240ms"),
             ],
-            "workload": { "nodes": [3, 5], "actions": [[1, "write {n} at {node}"], [2, "read at {node}"]] },
+            "workload": {
+                "nodes": [3, 5],
+                "actions": [[1, "write {n} at {node}"], [2, "read at {node}"]],
+                // The library forwards a proposal once, and leaves it to the application to try again.
+                "clientsRetry": true,
+            },
         })
     }
 
