@@ -25,6 +25,8 @@ import { MessageChannel, Worker, receiveMessageOnPort } from 'node:worker_thread
 /** @typedef {{type: string, info: string, content: string, map: number[] | null, children?: Token[] | null}} Token */
 
 const LANGUAGE = 'consensus-lab';
+/** Where a built site has the element's files. */
+const FILES = 'assets/consensus-lab';
 
 /**
  * Markdown parsers are synchronous, and Node's pipes are not. So a thread talks to the program while the parser waits.
@@ -292,16 +294,16 @@ export function markdownItLab(md) {
   };
 }
 
-/** Copies the files that the labs of a built site load into its folder consensus-lab. @param {string} site */
+/** Copies the files that the labs of a built site load. @param {string} site */
 function copyFiles(site) {
   const [program, ...args] = findProgram(site);
-  const copy = [...args, 'copy', site, path.join(site, LANGUAGE)];
+  const copy = [...args, 'copy', site, path.join(site, FILES)];
   const { status, stderr, error } = spawnSync(program, copy, { encoding: 'utf8' });
   if (status !== 0) throw error ?? new Error(stderr.trim());
 }
 
 /** The address of a copied file. @param {string} base - the site's path on its server @param {string} file */
-const addressOf = (base, file) => `${base.replace(/\/$/, '')}/${LANGUAGE}/${file}`;
+const addressOf = (base, file) => `${base.replace(/\/$/, '')}/${FILES}/${file}`;
 
 /** @param {string} name - of a file in this package */
 const inPackage = (name) => fileURLToPath(new URL(`../${name}`, import.meta.url));

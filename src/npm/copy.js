@@ -1,14 +1,27 @@
 // `consensus-lab copy`: copies the files that a site's labs load into that site, and no others. The adapters for site
 // generators call it after each build. It deletes nothing, and leaves a file alone that is already right.
 
-import { existsSync, globSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
-import { LISTS, PACKAGE, figureFiles, needsOfPage } from './site-needs.js';
+import { LISTS, PACKAGE, SCENARIO_LIST, figureFiles, needsOfPage } from './site-needs.js';
 import { UsageError, requireBuilt } from './usage-error.js';
 
 const USAGE = `Usage: consensus-lab copy SITE FOLDER
 
 Reads the HTML pages in SITE and its subfolders, and copies the files that their labs load into FOLDER.`;
+
+/** How the embed.css of every release begins. */
+const SHEET_START = '/* For pages that embed the lab:';
+const SKIPPED = ['node_modules', '.git'];
 
 /** @param {string} file  in the package */
 const read = (file) => readFileSync(path.join(PACKAGE, file));
@@ -22,11 +35,13 @@ const read = (file) => readFileSync(path.join(PACKAGE, file));
 export async function copyFor(pages, site, folder) {
   requireBuilt(path.join(PACKAGE, 'element.js'));
   assertOwnFolder(folder);
-  /** @type {{protocols: import('./site-needs.js').Cores}} */
-  const { protocols } = await import(new URL('../wasm/protocols.js', import.meta.url).href);
-  const needs = [...Iterator.from(pages).flatMap((page) => needsOfPage(page, site, protocols))];
+  /** @type {import('./site-needs.js').Modules} */
+  const modules = await import(new URL('../wasm/protocols.js', import.meta.url).href);
+  const needs = [...Iterator.from(pages).flatMap((page) => needsOfPage(page, site, modules))];
   const patterns = new Set(needs.flatMap((one) => one.patterns));
   const names = [...figureFiles(), ...globSync([...patterns], { cwd: PACKAGE })];
+  // A folder that has the library, such as the package itself, keeps the lists that lead there.
+  if (existsSync(path.join(folder, SCENARIO_LIST))) names.push(...Object.values(LISTS));
   const used = needs.flatMap(({ protocol }) => protocol ?? []);
   /** @type {Map<string, Buffer>} */
   const files = new Map(names.map((name) => [name, read(name)]));
@@ -60,15 +75,23 @@ function shortLists(protocols) {
 function assertOwnFolder(folder) {
   if (!existsSync(folder) || readdirSync(folder).every((name) => name.startsWith('.'))) return;
   const sheet = path.join(folder, 'embed.css');
-  if (existsSync(sheet) && readFileSync(sheet, 'utf8').includes('consensus-lab')) return;
+  if (existsSync(sheet) && readFileSync(sheet, 'utf8').startsWith(SHEET_START)) return;
   throw new UsageError(`${folder} has other files than the lab’s. Name a new or empty folder.`);
 }
 
-/** @param {string} site */
-function* pagesOf(site) {
-  for (const name of globSync('**/*.{html,htm,xhtml}', { cwd: site, exclude: ['**/node_modules'] })) {
-    const file = path.join(site, name);
-    if (statSync(file).isFile()) yield { file, html: readFileSync(file, 'utf8') };
+/**
+ * @param {string} folder
+ * @param {Set<string>} [seen]  links are followed, and may form a loop
+ * @returns {Generator<{file: string, html: string}>}
+ */
+function* pagesOf(folder, seen = new Set()) {
+  if (seen.has(realpathSync(folder))) return;
+  seen.add(realpathSync(folder));
+  for (const name of readdirSync(folder).filter((one) => !SKIPPED.includes(one))) {
+    const file = path.join(folder, name);
+    const found = statSync(file, { throwIfNoEntry: false });
+    if (found?.isDirectory()) yield* pagesOf(file, seen);
+    else if (found?.isFile() && /\.x?html?$/i.test(name)) yield { file, html: readFileSync(file, 'utf8') };
   }
 }
 

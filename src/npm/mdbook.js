@@ -1,5 +1,5 @@
-// The preprocessor for mdBook: `consensus-lab mdbook`, and then `copy` into the folder lab beside the chapters. mdBook
-// has no hook after its build, but it copies that folder into the book.
+// `node mdbook.js [FOLDER]`, the preprocessor for mdBook: `consensus-lab mdbook`, and then `copy` into a folder beside the
+// chapters. mdBook has no hook after its build, but it copies that folder into the book.
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -11,7 +11,8 @@ import { UsageError } from './usage-error.js';
 const LAUNCHER = fileURLToPath(new URL('consensus-lab.js', import.meta.url));
 
 const args = process.argv.slice(2);
-if (args[0] === 'supports') process.exit(args[1] === 'html' ? 0 : 1);
+if (args.at(-2) === 'supports') process.exit(args.at(-1) === 'html' ? 0 : 1);
+const [folder = 'lab'] = args;
 const input = readFileSync(0, 'utf8');
 const { status, stdout } = spawnSync(process.execPath, [LAUNCHER, 'mdbook'], {
   input,
@@ -32,7 +33,7 @@ JSON.parse(stdout, (_, value) => {
   return value;
 });
 try {
-  await copyFor(pages, chapters, path.join(chapters, 'lab'));
+  await copyFor(pages, chapters, path.join(chapters, folder));
   process.stdout.write(stdout);
 } catch (error) {
   if (!(error instanceof UsageError)) throw error;

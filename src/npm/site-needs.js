@@ -12,10 +12,16 @@ export const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
  * @property {string[]} patterns  of files in the package
  * @property {string} [protocol]  that of its lab, if that can open and runs no other
  */
-/** @typedef {{key: string, transport: string, card: {key: string}}[]} Cores */
+/**
+ * What wasm/protocols.js exports.
+ * @typedef {{protocols: {key: string, transport: string, card: {key: string}}[], plugins: {key: string}[]}} Modules
+ */
 
-const ELEMENT = /<consensus-lab((?:\s(?:"[^"]*"|'[^']*'|[^"'>])*)?)>(.*?)<\/consensus-lab\s*>/gs;
-const ATTRIBUTE = /([^\s=]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S+)))?/g;
+const START_TAG = /<consensus-lab(?=[\s/>])/i;
+const END_TAG = /<\/consensus-lab/i;
+/** Each match begins where the one before has ended, so the last one ends with its tag. */
+const ATTRIBUTE = /[\s/]*([^\s=/>]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s>]*)))?/gy;
+const INLINE_PLUGIN = /lab-plugin\b/;
 const INLINE_SCRIPT =
   /<(?:pre\s[^>]*\blab-script\b|script\s[^>]*text\/consensus-lab(?!-))[^>]*>(.*?)<\/(?:pre|script)>/s;
 
@@ -30,7 +36,8 @@ const CHECKER = ['checker/core.js', 'checker/*.wasm'];
 const PLUGINS = ['plugin-host.js', 'plugin{,-tools}/{glue.js,*.wasm,LICENSE-*}', 'runtime/plugin/*.wasm'];
 /** The lists that lead from a lab's rules to the library. */
 export const LISTS = { results: 'rule-results.json', tours: 'tours.json' };
-const LIBRARY = ['viewer.js', 'scenarios.json', ...Object.values(LISTS), 'scenarios/*/*.txt', 'stories/*/*.json'];
+export const SCENARIO_LIST = 'scenarios.json';
+const LIBRARY = ['viewer.js', SCENARIO_LIST, ...Object.values(LISTS), 'scenarios/*/*.txt', 'stories/*/*.json'];
 /** @type {Needs} */
 const EVERYTHING = { patterns: [...LAB, ...CHECKER, ...PLUGINS, ...LIBRARY, '{wasm,runtime}/*/*.wasm'] };
 
@@ -44,40 +51,54 @@ export function figureFiles() {
 /**
  * @param {{file: string, html: string}} page
  * @param {string} site  the folder that has it
- * @param {Cores} cores
- * @returns {Needs[]} those of each element
+ * @param {Modules} modules
+ * @returns {Needs[]} those of each start tag, even in a comment
  */
-export function needsOfPage(page, site, cores) {
-  return [...page.html.matchAll(ELEMENT)].map(([, tag = '', content = '']) => {
-    const pairs = [...tag.matchAll(ATTRIBUTE)].map(([, name = '', ...values]) => [name.toLowerCase(), values.join('')]);
+export function needsOfPage(page, site, modules) {
+  const [, ...elements] = page.html.split(START_TAG);
+  return elements.map((rest) => {
+    const pairs = [...rest.matchAll(ATTRIBUTE)].map(([, name = '', ...values]) => [
+      name.toLowerCase(),
+      values.join(''),
+    ]);
     /** @type {Record<string, string>} */
     const attributes = Object.fromEntries(pairs);
+    const [content = ''] = rest.split(END_TAG, 1);
     const isPlainFigure = content.includes('lab-controls') && pairs.every(([name = '']) => OF_FIGURES.includes(name));
     if (isPlainFigure && attributes['controls'] === 'none') return { patterns: [] };
     if (OPEN_ENDED.some((name) => name in attributes)) return EVERYTHING;
     const { src, scenario, transport } = attributes;
+    const given = { transport, hasPlugin: 'plugin' in attributes || INLINE_PLUGIN.test(content) };
     const inline = INLINE_SCRIPT.exec(content)?.[1]?.replace(/&#(10|xa);/gi, '\n');
-    if (inline !== undefined) return needsOfScript(inline, transport, cores);
-    if (src) return needsOfScript(textOf(filesAt(src, page.file, site)), transport, cores);
+    if (inline !== undefined) return needsOfScript(inline, given, modules);
+    if (src) return needsOfScript(textOf(filesAt(src, page.file, site)), given, modules);
     if (!scenario || !/^[\w-]+\/[\w-]+$/.test(scenario)) return EVERYTHING;
     const file = `scenarios/${scenario}.txt`;
-    const needs = needsOfScript(textOf([path.join(PACKAGE, file)]), transport, cores);
+    const needs = needsOfScript(textOf([path.join(PACKAGE, file)]), given, modules);
     return { ...needs, patterns: [...needs.patterns, file, `stories/${scenario}.json`, 'viewer.js'] };
   });
 }
 
-/** @param {string} script @param {string | undefined} given  the element's transport @param {Cores} cores @returns {Needs} */
-function needsOfScript(script, given, cores) {
+/**
+ * @param {string} script
+ * @param {{transport: string | undefined, hasPlugin: boolean}} given  by its element
+ * @param {Modules} modules
+ * @returns {Needs}
+ */
+function needsOfScript(script, { transport, hasPlugin }, { protocols, plugins }) {
   const wordAfter = (/** @type {string} */ head) =>
     new RegExp(`^[ \\t]*${head}[ \\t]+([\\w-]+)`, 'm').exec(script)?.[1];
   const protocol = wordAfter('protocol');
   if (protocol === undefined) return EVERYTHING;
-  const own = cores.filter(({ card }) => card.key === protocol);
-  const core = own.find(({ transport }) => transport === (given || wordAfter('transport'))) ?? own[0];
-  const patterns = core ? [...CHECKER, `{wasm,runtime}/${core.key}/*.wasm`] : PLUGINS;
-  // `rules` is applied by the core of the script's own transport.
-  const usual = given && own.length > 0 ? needsOfScript(script, undefined, cores).patterns : [];
-  return { protocol, patterns: [...LAB, ...patterns, ...usual] };
+  const own = protocols.filter(({ card }) => card.key === protocol);
+  if (own.length === 0) {
+    const isPlugin = hasPlugin || plugins.some(({ key }) => key === protocol);
+    return isPlugin ? { protocol, patterns: [...LAB, ...PLUGINS] } : EVERYTHING;
+  }
+  // The core of the script's own transport applies the attribute `rules`, even if the element names another.
+  const words = [wordAfter('transport'), ...(transport ? [transport] : [])];
+  const keys = words.map((word) => (own.find((core) => core.transport === word) ?? own[0])?.key);
+  return { protocol, patterns: [...LAB, ...CHECKER, ...keys.map((key) => `{wasm,runtime}/${key}/*.wasm`)] };
 }
 
 /**

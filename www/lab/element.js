@@ -163,7 +163,8 @@ export class ConsensusLab extends withProperties(Base) {
   async #unlessCards(go) {
     // If the cards cannot be loaded, the lab is tried, which reports its errors.
     this.#hasCards ??= this.controls !== 'full' && this.#showCards().catch(() => false);
-    if (!(await this.#hasCards)) go();
+    const connection = this.#connection;
+    if (!(await this.#hasCards) && connection === this.#connection) go();
   }
 
   /** Shows a built figure with its controls, or the cards of a story. Resolves with whether there are any. */
@@ -179,6 +180,8 @@ export class ConsensusLab extends withProperties(Base) {
 
   /** A script has asked for something that finished cards cannot do. */
   #leaveCards() {
+    // A story's cards are chosen by the attributes as they are by then, but a figure's were built for the first ones.
+    if (this.#connection && this.querySelector('.lab-controls')) this.#hasCards = false;
     if (this.#cards && !this.#isRequested) void this.#open();
   }
 
@@ -222,11 +225,16 @@ export class ConsensusLab extends withProperties(Base) {
     } else {
       this.#stage?.configure(name);
     }
-    this.#leaveCards();
+    if (before !== after) this.#leaveCards();
   }
 
   /** Reopens the run in a microtask, which batches properties that a framework sets one at a time. */
   #reopen() {
+    if (this.#cards && !this.#stage) {
+      // They are another run's.
+      this.#cards.abort();
+      this.#showShell();
+    }
     if (!this.#isRequested) return this.#leaveCards();
     if (this.#isStale) return;
     this.#isStale = true;

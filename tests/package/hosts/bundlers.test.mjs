@@ -71,7 +71,12 @@ for (const { name, build, imported = 'consensus-lab' } of BUNDLERS) {
         const names = new Set(performance.getEntriesByType('resource').map(({ name }) => name));
         return Promise.all([...names].map(async (name) => (await fetch(name)).text()));
       });
-      assert.equal(texts.join().match(/[{,]"(script|text)":"/g)?.length, 1, 'one scenario is fetched');
+      // A story's file has a `script`, and an entry of the list a `text` after its verdict.
+      assert.equal(
+        texts.join().match(/\{"script":"|"verdict":"[^"]*","text":"/g)?.length,
+        1,
+        'one scenario is fetched',
+      );
       // source-map.js has a template for such a URL, which holds no data.
       assert.ok(!/data:application\/json(?!;base64,\$\{)/.test(texts.join()), 'no other stands in the code');
     }

@@ -1,7 +1,7 @@
 // `consensus-lab copy` gives a site the files that its labs load, and no others.
 
 import assert from 'node:assert/strict';
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { filesUnder } from '../../../xtask/build/files.mjs';
@@ -98,7 +98,7 @@ test('a handwritten element gets the module that its script names, and otherwise
     named.modules.filter((name) => name.startsWith('wasm/')),
     ['wasm/itchain', 'wasm/watercraft-sockets'],
   );
-  for (const attributes of ['', 'tour="1-first-steps"', 'src="missing.txt"']) {
+  for (const attributes of ['', 'tour="1-first-steps"', 'src="missing.txt"', "label=Bob's"]) {
     const { cwd, names, modules } = await build(`<consensus-lab ${attributes}></consensus-lab>`);
     assert.ok(
       ['wasm/pocket', 'wasm/trace', 'plugin'].every((one) => modules.includes(one)),
@@ -111,11 +111,32 @@ test('a handwritten element gets the module that its script names, and otherwise
 
 test('it refuses a folder with other files, and a site that is missing', async () => {
   const cwd = path.join(await publishedProject(), 'site-refused');
-  writeFiles(cwd, { 'index.html': '<consensus-lab></consensus-lab>', 'js/worker.js': 'mine' });
+  writeFiles(cwd, {
+    'index.html': '<consensus-lab></consensus-lab>',
+    'js/worker.js': 'mine',
+    'js/embed.css': 'consensus-lab { margin: 1em }',
+  });
   const taken = await call([...NPX, 'copy', '.', 'js'], { cwd });
   assert.deepEqual([taken.status, readFileSync(path.join(cwd, 'js', 'worker.js'), 'utf8')], [2, 'mine']);
   assert.match(taken.stderr, /js has other files/);
   const missing = await call([...NPX, 'copy', 'dist', 'dist/lab'], { cwd });
   assert.equal(missing.status, 2);
   assert.match(missing.stderr, /^Cannot copy .*dist/);
+});
+
+test('it finds every element, also in a linked folder, and leaves a whole library whole', async () => {
+  const cwd = path.join(await publishedProject(), 'site-linked');
+  const story = '<consensus-lab scenario="raft/fig-8">';
+  writeFiles(cwd, {
+    'build/page.html': `<!-- ${story} --><CONSENSUS-LAB tour=1-first-steps />`,
+    'site/index.html': story,
+  });
+  symlinkSync(path.join(cwd, 'build'), path.join(cwd, 'site', 'v1'), 'junction');
+  const tours = () => JSON.parse(readFileSync(path.join(cwd, 'lab', 'tours.json'), 'utf8')).length;
+  await succeed([...NPX, 'copy', 'site', 'lab'], { cwd });
+  const all = tours();
+  assert.ok(all > 0);
+  writeFiles(cwd, { 'build/page.html': '' });
+  await succeed([...NPX, 'copy', 'site', 'lab'], { cwd });
+  assert.equal(tours(), all);
 });

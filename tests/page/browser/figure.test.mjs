@@ -85,6 +85,7 @@ eachBrowser.main('Try it opens the lab at the selected card, and the reader can 
   await pressInFigure(page, '.try-it');
   await until(page, (element) => element.hasAttribute('ready'));
   await poll(() => textsOf(page, '.moment[aria-current] h3')).deepEqual(['Night']);
+  await poll(() => ask(page, ({ offsetHeight }) => offsetHeight <= 700)).ok('the lab fits a slide');
   await ask(page, (element) => element.act('crash p'));
   await poll(async () => (await textsOf(page, '.moment.is-fault .status')).join()).match(/crash/i);
   await poll(() => page.$eval('.lab-figure', (figure) => figure.checkVisibility())).equal(false);
@@ -116,6 +117,15 @@ eachBrowser('a script that changes the run of a figure gets the lab', async (sce
     (element) => void (element.script = 'title Other\nprotocol raft\nnodes a b\nrun 1s'),
   );
   await until(page, ({ lab }) => lab?.setup.title === 'Other');
+});
+
+eachBrowser('a figure that is changed before it has its controls gets the lab too', async (scene) => {
+  const page = await openStatic(scene, STYLED + dayFigure());
+  await page.evaluate(async () => {
+    await import('/pkg/element.js');
+    document.querySelector('consensus-lab').seed = '7';
+  });
+  await until(page, ({ lab }) => lab?.setup.seed === '7');
 });
 
 eachBrowser('controls=none has no Try it, and controls=full opens by itself', async (scene) => {

@@ -25,8 +25,10 @@ export function headlinesInView(page) {
 /** Checks that the page has loaded no engine and started no worker. */
 export async function assertLight(page) {
   const files = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
-  const heavy = files.filter((name) => /\.wasm$|\/(open|stage|worker)[-.]/.test(name));
-  assert.deepEqual({ heavy, workers: page.workers() }, { heavy: [], workers: [] });
+  const heavy = files.filter((name) => /\.wasm$|\/(open|stage)-[A-Z\d]{8}\b/.test(name));
+  // MkDocs has a worker of its own.
+  const workers = page.workers().flatMap((worker) => (worker.url().includes('/search/') ? [] : worker.url()));
+  assert.deepEqual({ heavy, workers }, { heavy: [], workers: [] });
 }
 
 /** Checks that the figure is light until Try it, and that it then has the lab with its actions. */

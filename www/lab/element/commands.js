@@ -390,6 +390,7 @@ function popups({ host, layout, menus, send }) {
     'try-it': () => {
       // The button is about to go.
       layout.body.focus({ preventScroll: true });
+      host.toggleAttribute('data-tried', true);
       host.setAttribute('controls', 'full');
     },
     'compare-close': () => show(layout.compare, false),

@@ -30,6 +30,7 @@ const hasAny = (host, names) => names.some((name) => host.hasAttribute(name));
  * @returns {Promise<boolean>} whether the element has such cards
  */
 export async function showFinishedCards(host, signal) {
+  if (host.pluginCode || host.past || host.opener) return false;
   const offered = host.controls === 'none' ? null : (/** @type {number} */ frame) => openLab(host, frame);
   const place = host.querySelector('.lab-controls');
   if (!(place instanceof HTMLElement)) return !hasAny(host, BEYOND_STORIES) && showStory(host, signal, offered);
@@ -41,6 +42,7 @@ export async function showFinishedCards(host, signal) {
 
 /** @param {ConsensusLab} host @param {number} frame */
 async function openLab(host, frame) {
+  host.toggleAttribute('data-tried', true);
   host.controls = 'full';
   await host.seek(frame);
   // The button that had the focus is gone.
