@@ -217,7 +217,7 @@ fn render_shows_the_set_up_the_turning_point_and_the_failure_unless_the_author_n
     assert_eq!(headlines("4,7").len(), 2);
     assert_eq!(render(&["--as", "markdown"]).matches("| Voted for").count(), 3);
     let html = render(&[]);
-    assert!(html.contains(r#"frame="13""#) && html.contains(r#"view="over-time""#) && !html.contains("frames="));
+    assert!(html.contains(r#"frame="13""#) && html.contains(r#"view="over-time""#) && !html.contains(" frames="));
     let passing = call(&["render", "--view", "over-time", "--rules", "+durable_vote", file]);
     assert!(super::errors(&passing).contains("Nothing fails in this run"), "{}", super::errors(&passing));
 }
