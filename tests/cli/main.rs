@@ -490,7 +490,7 @@ fn the_element_of_a_sequence_steps_through_its_frames() {
     let html = figure("--frames 7,3,5,7", GOOD);
     assert!(html.contains("<consensus-lab frame=\"3\" ") && html.contains(" frames=\"3,5,7\""), "{html}");
     assert_eq!(html.matches("<table>").count(), 3);
-    assert!(!figure("--at 3", GOOD).contains("frames="));
+    assert!(!figure("--at 3", GOOD).contains(" frames="));
 }
 
 #[test]
