@@ -79,6 +79,18 @@ eachBrowser.main('a figure gets its controls without the engine, and nothing mov
   await assertLight(page);
 });
 
+eachBrowser('a scroll that stalls on its way keeps the card that was pressed', async (scene) => {
+  const page = await openFigure(scene, STYLED + dayFigure());
+  await page.$eval('.lab-cards', (strip) => void Object.defineProperty(strip, 'scrollLeft', { get: () => 9, set() {} }));
+  await pressInFigure(page, '.pin:nth-of-type(4)');
+  await page.$eval('.lab-cards', (strip) => void strip.dispatchEvent(new Event('scroll')));
+  await poll(() => selectedIn(page)).equal('4');
+  await page.$eval('.lab-cards', (strip) => {
+    for (const type of ['wheel', 'scroll']) strip.dispatchEvent(new Event(type));
+  });
+  await poll(() => selectedIn(page)).equal('2', 'the reader takes over');
+});
+
 eachBrowser.main('Try it opens the lab at the selected card, and the reader can act there', async (scene) => {
   const page = await openFigure(scene, STYLED + dayFigure());
   await pressInFigure(page, '.pin:nth-of-type(4)');

@@ -16,12 +16,10 @@ import { tryItButton } from './try-it.js';
  * @property {AbortSignal} signal - removes the controls
  */
 /**
- * `first` is the index of the first card in view, or of the one that is being scrolled to.
- * @typedef {ReturnType<typeof build> & {first: number, selected: number}} State
+ * `first` is the index of the first card in view, or, while `isGliding`, of the one that a control is scrolling to.
+ * @typedef {ReturnType<typeof build> & {first: number, selected: number, isGliding?: boolean}} State
  */
 
-/** A scroll has ended once it has paused for this long. */
-const SETTLE_MS = 120;
 /** Widths are rounded to whole pixels. */
 const SLACK_PX = 2;
 
@@ -99,12 +97,11 @@ function listen(state, { hasKeys, isSlides, signal }) {
     select(state, state.selected + by);
   };
   if (hasKeys) strip.parentElement?.addEventListener('keydown', onKey, { signal });
-  let timer = 0;
-  const onScroll = () => {
-    clearTimeout(timer);
-    timer = window.setTimeout(follow, SETTLE_MS, state);
+  const takeOver = () => {
+    state.isGliding = false;
   };
-  strip.addEventListener('scroll', onScroll, { signal });
+  for (const type of ['wheel', 'pointerdown']) strip.addEventListener(type, takeOver, { signal, passive: true });
+  strip.addEventListener('scroll', () => follow(state), { signal });
   const sizes = new ResizeObserver(() => follow(state));
   sizes.observe(strip);
   signal.addEventListener('abort', () => sizes.disconnect());
@@ -121,13 +118,23 @@ function measure({ strip, cards: [one, two], cards }) {
   return { pitch, count, firstMax: cards.length - count };
 }
 
-/** Takes over the position to which the reader has scrolled. @param {State} state */
-function follow(state) {
+/** The index of the first card in view at this instant. @param {State} state */
+function firstInView(state) {
   const { scrollLeft, scrollWidth, clientWidth } = state.strip;
-  const { pitch, count, firstMax } = measure(state);
+  const { pitch, firstMax } = measure(state);
   const isAtEnd = scrollLeft > 0 && scrollLeft + clientWidth + SLACK_PX >= scrollWidth;
-  state.first = isAtEnd ? firstMax : Math.min(Math.round(scrollLeft / pitch), firstMax);
-  state.selected = clamp(state.selected, state.first, state.first + count - 1);
+  return isAtEnd ? firstMax : Math.min(Math.round(scrollLeft / pitch), firstMax);
+}
+
+/** Takes over the position to which the reader has scrolled. The cards that a control glides past are not selected. @param {State} state */
+function follow(state) {
+  const { count, firstMax } = measure(state);
+  const first = firstInView(state);
+  state.isGliding &&= first !== Math.min(state.first, firstMax);
+  if (!state.isGliding) {
+    state.first = first;
+    state.selected = clamp(state.selected, first, first + count - 1);
+  }
   draw(state);
 }
 
@@ -146,6 +153,7 @@ function select(state, index) {
   state.selected = clamp(index, 0, cards.length - 1);
   state.first = clamp(state.first, state.selected - count + 1, state.selected);
   strip.scrollLeft = (cards[state.first]?.offsetLeft ?? 0) - (cards[0]?.offsetLeft ?? 0);
+  state.isGliding = firstInView(state) !== state.first;
   spoken.textContent = `Table ${state.selected + 1} of ${cards.length}: ${pins[state.selected]?.title}`;
   draw(state);
 }
