@@ -81,6 +81,8 @@ pub const FOUNDERS_PARAM: &str = "founding nodes";
 
 /// The kind of the note with which a loaded protocol reports that its code has failed.
 pub const FAILURE_NOTE_KIND: &str = "PluginFails";
+/// The kind of a note that is debug output or a warning. Scripts cannot count it.
+pub const LOG_NOTE_KIND: &str = "Log";
 
 /// What a compiled protocol provides through `Default` and function pointers.
 pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {

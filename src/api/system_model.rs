@@ -94,6 +94,8 @@ pub struct SystemModel {
     pub has_timing: bool,
     /// Whether a step can read its node's clock.
     pub has_local_clock: bool,
+    /// Whether a timer must never be early by that clock.
+    pub rounds_timers_up: bool,
     /// The nodes of the `nodes` line play these in turn.
     pub parts: Vec<Part>,
 }
@@ -106,6 +108,7 @@ impl SystemModel {
         has_ordered_links: false,
         has_timing: false,
         has_local_clock: false,
+        rounds_timers_up: false,
         parts: Vec::new(),
     };
 

@@ -50,6 +50,8 @@ pub struct WalkCluster {
     pub properties: Vec<&'static str>,
     /// The time of all steps.
     pub now_ms: u64,
+    /// The seed of the run, if nodes can read it.
+    pub seed: u64,
     /// `None` unless the cluster has to make progress after a walk.
     pub progress: Option<WalkProgress>,
 }

@@ -80,14 +80,19 @@ pub fn as_script(text: &str) -> Result<String, Diagnostic> {
     }
 }
 
+/// An empty array is a list of frames, but as likely a list of anything else.
+pub fn is_trace(text: &str) -> bool {
+    consensus_lab_trace::read(text).is_ok_and(|trace| !trace.rows.is_empty() || trace.moments.len() > 1)
+}
+
 /// What a file that was given to the wrong command is, and the command that takes it.
 pub fn advice(kind: FileKind, text: &str) -> &'static str {
     match kind {
         FileKind::Script => "This is a scenario: play it with “consensus-lab run FILE”.",
         FileKind::SavedRun => "This is a saved run: play it with “consensus-lab run FILE”.",
         FileKind::History => "This is a client history: check it with “consensus-lab linearizability FILE”.",
-        FileKind::Trace if consensus_lab_trace::read(text).is_ok() => {
-            "This is a trace: print it with “consensus-lab trace FILE”."
+        FileKind::Trace if is_trace(text) => {
+            "This is a trace: print it with “consensus-lab trace FILE”, or see its cards with “serve” or “render”."
         }
         // Any JSON starts like a trace.
         FileKind::Trace => {

@@ -73,7 +73,7 @@ enum Command {
         /// The port; 0 takes any free port [default: 8080, or the next free port]
         #[arg(long, value_name = "N")]
         port: Option<u16>,
-        /// A scenario, which the page opens at its first failure
+        /// A scenario, frames or a trace, which the page opens at its first failure and follows as it changes
         file: Option<String>,
         /// The plug-in that it needs
         #[arg(long = "plugin", value_name = "FILE")]

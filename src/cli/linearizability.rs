@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use consensus_lab_history::{EntryKind, History, Judgement, Linearization};
 use consensus_lab_trace::{FileKind, fenced_history};
 
-use super::files::{advice, find_by_extension, read_text};
+use super::files::{advice, find_by_extension, is_trace, read_text};
 use super::output::fitted;
 use super::system::shown;
 use super::{CallError, Status};
@@ -75,7 +75,7 @@ impl Linearizability {
         let mut history = History::read(&text).map_err(|error| match FileKind::of(&text) {
             FileKind::History | FileKind::Unknown => error.to_string(),
             // It may be a damaged history in JSON.
-            FileKind::Trace if consensus_lab_trace::read(&text).is_err() => error.to_string(),
+            FileKind::Trace if !is_trace(&text) => error.to_string(),
             kind => advice(kind, &text).to_owned(),
         })?;
         if let Some(value) = &self.initial {

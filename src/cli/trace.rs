@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::{Cell, Row, count_of};
 use consensus_lab_engine::lab::{Diagnostic, Lab, open_trace};
 use consensus_lab_trace::{BYTES_MAX, FileKind, STATES_MAX, UNTITLED, first_state_number};
@@ -17,10 +18,10 @@ use super::table_layout::{Candidate, Layout};
 use super::tables::{TABLES_MAX, name_width, state_table, text_width};
 use super::{CallError, Context, Status, saved_run};
 
-/// Print the tables of runs that other tools have recorded, and the invariants that they violate
+/// Print the tables of your program's frames or of another tool's trace, and the invariants that they violate
 #[derive(clap::Args)]
 pub struct Trace {
-    /// ITF traces (Quint, Apalache), TLC's output as text or from -dumpTrace json, logs of etcd's raft, or Jepsen histories
+    /// Frames, ITF traces (Quint, Apalache), TLC's output as text or from -dumpTrace json, logs of etcd's raft, or Jepsen histories
     #[arg(required = true, value_name = "FILE")]
     pub paths: Vec<PathBuf>,
     #[command(flatten)]
@@ -127,7 +128,13 @@ fn print(
             frame.rows.iter_mut().flat_map(|row| &mut row.cells).for_each(omit_unchanged);
         }
         let caption = screen.paragraph(&lab.caption(since, at).paragraph());
-        tables.push((format!("state {}  {}\n{caption}", first + at, frame.mark), frame.rows));
+        let place = match setup.protocol.key {
+            "frames" if at == 0 => continue,
+            "frames" if lab.has_times() => format!("frame {at}  {}", write_duration_ms(frame.time_ms as u64)),
+            "frames" => format!("frame {at}"),
+            _ => format!("state {}", first + at),
+        };
+        tables.push((format!("{place}  {}\n{caption}", frame.mark), frame.rows));
         since = at;
     }
     let rows: Vec<&Row> = tables.iter().flat_map(|(_, rows)| rows).collect();
@@ -147,7 +154,8 @@ fn print(
     if status.keys > TABLES_MAX {
         writeln!(out, "… and {} more states, which are checked but not printed\n", status.keys - TABLES_MAX)?;
     }
-    let _ = lab.seek(usize::MAX, None);
+    // A frame fails by itself, and the next one may not.
+    let _ = lab.seek(status.outcome.frame.unwrap_or(usize::MAX), None);
     let mut verdict = String::new();
     let statuses = lab.frame(None).properties;
     for (property, status) in setup.properties.iter().zip(&statuses) {

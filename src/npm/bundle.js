@@ -35,7 +35,8 @@ function loadEsbuild(file) {
 function describe(file, { text, location }) {
   // esbuild's own advice, to bundle for Node.js, would not help.
   const advice = text.startsWith('Could not resolve')
-    ? '. A plug-in can import your files and installed packages, but no module of Node.js'
+    ? '. A plug-in can import your files and installed packages, but no module of Node.js. ' +
+      'Some have a package for browsers, such as events in place of node:events'
     : '';
   return `${location ? `${location.file}:${location.line}` : file}: ${text}${advice}`;
 }

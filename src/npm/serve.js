@@ -14,7 +14,7 @@ import { UsageError, requireBuilt } from './usage-error.js';
 
 const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
 const HOME = '/page/';
-const USAGE = 'Usage: consensus-lab serve [--port N] [--open] [--plugin FILE] [--trust] [SCENARIO]';
+const USAGE = 'Usage: consensus-lab serve [--port N] [--open] [--plugin FILE] [--trust] [FILE]';
 /** @type {Record<string, string[]>} */
 const OPENERS = { darwin: ['open'], win32: ['rundll32', 'url.dll,FileProtocolHandler'] };
 
@@ -34,7 +34,7 @@ function readArguments(args) {
       },
       allowPositionals: true,
     });
-    if (positionals.length > 1) throw new Error('Expected at most one scenario.');
+    if (positionals.length > 1) throw new Error('Expected at most one scenario, trace or file of frames.');
     return { ...values, src: positionals[0] };
   } catch (error) {
     throw new UsageError(`${messageOf(error)}\n${USAGE}`);
@@ -112,7 +112,11 @@ export async function serveLab(args) {
   const { port: given, open, plugin, src, trust = false } = readArguments(args);
   const port = portOf(given);
   const files = plugin ? [await pluginFile(plugin, trust)] : [];
-  if (src) files.push(ownFile('src', src));
+  if (src) {
+    const own = ownFile('src', src);
+    // Frames and most traces have no title but the name of their file.
+    files.push({ ...own, address: `${own.address}/${path.basename(src).replace(/[^\w.-]/g, '_')}` });
+  }
   if (plugin) files.push(...sourcesOf(plugin));
   requireBuilt(path.join(PACKAGE, HOME, 'index.html'));
   const home =

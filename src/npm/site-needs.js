@@ -89,6 +89,7 @@ function needsOfScript(script, { transport, hasPlugin }, { protocols, plugins })
   const wordAfter = (/** @type {string} */ head) =>
     new RegExp(`^[ \\t]*${head}[ \\t]+([\\w-]+)`, 'm').exec(script)?.[1];
   const protocol = wordAfter('protocol');
+  if (/^\s*[[{]/.test(script)) return { patterns: [...LAB, 'wasm/trace/*.wasm'] };
   if (protocol === undefined) return EVERYTHING;
   const own = protocols.filter(({ card }) => card.key === protocol);
   if (own.length === 0) {

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
+use consensus_lab_api::loaded::LOG_NOTE_KIND;
 use consensus_lab_api::node::{fingerprint_of, write_duration_ms};
 use consensus_lab_api::system_model::SystemModel;
 use consensus_lab_api::view::{Down, Recovery};
@@ -23,8 +24,6 @@ pub const INTERFACE_VERSION: u32 = 1;
 pub const PLUGIN_RUNS: &str = "plugin_runs";
 /// The kind of a note that names none, and that of a failure.
 pub const NOTE_KINDS: [&str; 2] = ["Note", consensus_lab_api::loaded::FAILURE_NOTE_KIND];
-/// The kind of a note that is debug output or a warning. Scripts cannot count it.
-pub const LOG_KIND: &str = "Log";
 /// The only timer of a WASI program, which stands for all of its own.
 pub const WAKE_TIMER: &str = "wake";
 const DRIFT_PERCENT_MAX: u8 = 50;
@@ -73,7 +72,7 @@ parts! {
         timers: Vec<Timer>, requests: Vec<Request>, notes: Vec<String>, properties: Vec<Property>, observes: bool,
         starts: Vec<Start>, workload: Workload, proof: Proof, convergence_ms: Option<u32>, members: Members,
         observes_durable: bool, warns: bool, linearizable: Option<Linearizable>, timing: Option<Timing>,
-        has_health: bool, wasi: bool, links: Links, parts: Vec<Part>, recovery: Option<Recovery>,
+        has_health: bool, wasi: bool, has_event_loop: bool, links: Links, parts: Vec<Part>, recovery: Option<Recovery>,
         #[serde(skip)] model: SystemModel,
     }
     Part { id: String, count: Option<u8>, requests: Vec<Text>, excluded_faults: Vec<Text> }
@@ -387,5 +386,5 @@ pub fn kept_name(name: &str) -> Option<&'static str> {
         let columns = it.columns.iter().map(|column| &column.id);
         it.messages.iter().map(|message| &message.id).chain(&it.notes).chain(timers).chain(columns)
     };
-    kept.0.values().flat_map(names).map(String::as_str).chain([LOG_KIND]).find(|kept| *kept == name)
+    kept.0.values().flat_map(names).map(String::as_str).chain([LOG_NOTE_KIND]).find(|kept| *kept == name)
 }

@@ -75,6 +75,11 @@ impl Failure {
         Self::new(FailureKind::Fuel, "out of fuel: an endless loop, or too much work for one call")
     }
 
+    pub(crate) fn rejected_promise() -> Self {
+        let message = "an async function has thrown, or a promise was rejected. Remove “async” to see the error";
+        Self::new(FailureKind::Exception, message)
+    }
+
     pub(crate) fn out_of_stack() -> Self {
         Self::new(FailureKind::Stack, "stack overflow: calls are nested too deeply")
     }

@@ -14,10 +14,12 @@ use crate::walks::{TrustedEngine, Walk};
 use crate::wasi::Host;
 use crate::wire;
 
-pub const PRELUDE: &str = include_str!("prelude.js");
+pub const PRELUDE: &str = concat!(include_str!("event-loop.js"), include_str!("prelude.js"));
 const SNAPSHOT_ROOM_BYTES: i32 = 256 << 10;
 const EVAL_MODULE: i32 = 1;
 const PROMISE_FULFILLED: i32 = 1;
+/// When a promise is rejected, QuickJS calls its third import, `host_promise_rejection`.
+const CALLED_REJECTION_IMPORT: i32 = meter::CALLED_IMPORT + 2;
 
 /// What a guest is started from.
 #[derive(Clone, Default)]
@@ -62,6 +64,11 @@ pub trait Guest: Send {
         false
     }
 
+    /// Whether JavaScript has queued the callback of a promise.
+    fn has_pending_job(&mut self) -> bool {
+        false
+    }
+
     /// A copy of its memory; `None` if its engine cannot make one.
     fn snapshot(&mut self) -> Result<Option<Vec<u8>>, Failure> {
         Ok(None)
@@ -93,6 +100,10 @@ impl Guest for WasmGuest {
 
     fn has_only_start(&self) -> bool {
         self.instance.has_function("_start") && !self.instance.has_function("_initialize")
+    }
+
+    fn has_pending_job(&mut self) -> bool {
+        self.script.is_some() && self.invoke("qjs_is_job_pending", &[]).is_ok_and(|is_pending| is_pending != 0)
     }
 
     /// The module keeps the copy of its globals. JavaScript's heap first gets room for some calls,
@@ -133,6 +144,7 @@ impl WasmGuest {
         }
         if let Some(source) = &program.source {
             guest.load_script(source, program.extension)?;
+            guest.invoke("qjs_set_promise_rejection_handler", &[1])?;
         } else if let Some(name) = ["lab_alloc", "lab_call"].iter().find(|name| !guest.instance.has_function(name)) {
             return Err(Failure::invalid(format!("the wasm module does not export {name}")));
         }
@@ -150,6 +162,7 @@ impl WasmGuest {
             _ if self.instance.global(meter::FUEL) < 0 => return Failure::out_of_fuel(),
             meter::OUT_OF_STACK => return Failure::out_of_stack(),
             meter::OUT_OF_MEMORY => return Failure::out_of_memory(),
+            CALLED_REJECTION_IMPORT if self.script.is_some() => return Failure::rejected_promise(),
             reason @ meter::CALLED_IMPORT.. => {
                 let name = self.linkage.imports.get((reason - meter::CALLED_IMPORT) as usize);
                 let import = name.map_or_else(|| "an import".to_owned(), |name| format!("the import “{name}”"));

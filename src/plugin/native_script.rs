@@ -4,7 +4,7 @@
 //! It cannot be metered like a wasm module, so it uses QuickJS's own limits. Each is set so that whatever stays within
 //! the limits of the wasm build stays within these.
 
-use std::sync::atomic::{AtomicI32, AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicI32, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 use rquickjs::allocator::RustAllocator;
@@ -68,6 +68,8 @@ struct Meter {
     polls: AtomicI32,
     /// The number of the running call, unique in the process; 0 between calls.
     call: AtomicU64,
+    /// Whether the running call has rejected a promise.
+    has_rejected: AtomicBool,
 }
 
 static METERS: Mutex<Vec<Weak<Meter>>> = Mutex::new(Vec::new());
@@ -109,6 +111,10 @@ impl NativeScript {
             source.contains("reject") || source.split("throw").skip(1).any(|rest| !rest.starts_with(" new "));
         let script = Self { context: Context::full(&runtime).map_err(engine_failure)?, meter, may_throw_null };
         wire::parse::<wire::Loaded>(&script.metered(|ctx| Self::load(ctx, source, extension))?)?;
+        let meter = Arc::clone(&script.meter);
+        runtime.set_host_promise_rejection_tracker(Some(Box::new(move |_, _, _, _| {
+            meter.has_rejected.store(true, Relaxed)
+        })));
         Ok(script)
     }
 
@@ -131,7 +137,11 @@ impl NativeScript {
 
         let started = Module::declare(ctx.clone(), "plugin", source).and_then(Module::eval);
         match started.and_then(|(module, done)| done.finish::<Value>().and_then(|_| module.namespace())) {
-            Ok(module) => answer.call((r#"{"op":"load"}"#, module)),
+            Ok(module) => {
+                // As in the wasm build, so that no step is blamed for a job that loading has queued.
+                _ = ctx.drain_jobs();
+                answer.call((r#"{"op":"load"}"#, module))
+            }
             Err(rquickjs::Error::WouldBlock) => answer.call((r#"{"op":"throw"}"#,)),
             Err(_) => answer.call((r#"{"op":"throw"}"#, ctx.catch())),
         }
@@ -145,8 +155,12 @@ impl NativeScript {
         let answer = self.context.with(|ctx| call(&ctx).map_err(|_| failure_of(&ctx.catch())));
         self.meter.call.store(0, Relaxed);
         let polls = self.meter.polls.load(Relaxed);
+        let has_rejected = self.meter.has_rejected.swap(false, Relaxed);
         if polls > POLLS_MAX {
             return Err(Failure::out_of_fuel());
+        }
+        if has_rejected {
+            return Err(Failure::rejected_promise());
         }
         let null_failure = || self.null_failure(polls - polls_before);
         let answer = answer.map_err(|failure| failure.or_else(null_failure).unwrap_or_else(Failure::unshowable))?;
@@ -183,5 +197,9 @@ impl Guest for NativeScript {
     fn call(&mut self, request: &str, fuel_percent: u32) -> Result<String, Failure> {
         self.meter.polls.store(POLLS_MAX / 100 * (100 - fuel_percent as i32), Relaxed);
         self.metered(|ctx| ctx.userdata::<Function>().expect("the prelude is loaded").call((request,)))
+    }
+
+    fn has_pending_job(&mut self) -> bool {
+        self.context.runtime().is_job_pending()
     }
 }

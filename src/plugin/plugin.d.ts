@@ -42,7 +42,7 @@ export interface Context extends NodeView {
   /** Tells every node, this one included. */
   tellAll(kind: string, body?: unknown): void;
   /**
-   * Starts or restarts a timer; the lab draws the time from the range, which is the only randomness there is. `id` is a
+   * Starts or restarts a timer; the lab draws the time from the range. `id` is a
    * name in `timers`. With a key after a colon, as in `lease:b`, it is one of several timers with that handler. A key
    * has up to 64 bytes of letters, digits and `_-.:'`.
    */
@@ -349,7 +349,10 @@ export interface Protocol<State = any, Watched = any, History = any> {
   warnings?(
     settings: Pick<Settings, 'rules' | 'params'> & { majorityMs: number; allMs: number; dialsMs: number[] },
   ): (string | false)[];
-  /** With `memory` the state may be any object, and `view` returns the JSON that columns and `watch` get. */
+  /**
+   * With `memory` the state may be any object, and `view` returns the JSON that columns and `watch` get. Its code may use
+   * `setTimeout`, `setInterval`, `Date` and `Math.random`.
+   */
   state?: 'value' | 'memory';
   /** By default, the state's public fields. */
   view?(state: State): any;

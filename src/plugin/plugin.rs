@@ -58,6 +58,14 @@ const SLOTS: usize = 64;
 const GROWN_HISTORY_BYTES: usize = 256;
 const OUTGROWN: &str = "observe has exceeded its limits in some long random runs, which were checked only up to there";
 
+/// At these steps, nodes in memory are replayed one by one in a fresh guest, which shows what they have shared in globals.
+const REPLAYED_STEPS: [u64; 2] = [16, 128];
+
+/// JavaScript that has none of these words needs no clock. Steps at different times share no result if they have one.
+const TIME_WORDS: [&str; 6] = ["setTimeout", "setInterval", "setImmediate", "Date", "performance", "random"];
+
+const PENDING_PROMISE: &str = "this step uses await or then, but the lab runs no callbacks of promises. Call the function \
+                               directly, or later with setTimeout(callback, ms)";
 const NO_START: &str = "The module exports _start, which the lab does not call: build it as a library (a WASI \
                         reactor), or export its set-up as _initialize";
 
@@ -132,7 +140,9 @@ impl fmt::Debug for Plugin {
 impl Plugin {
     pub(crate) fn new(id: u64, program: Program) -> Result<Arc<Self>, Failure> {
         let mut guest = program.start()?;
-        let described = guest.call(r#"{"op":"describe"}"#, 100).and_then(|json| description::keep(&json));
+        let uses_time = program.source.as_deref().is_some_and(|code| TIME_WORDS.iter().any(|word| code.contains(word)));
+        let request = if uses_time { r#"{"op":"describe","usesTime":true}"# } else { r#"{"op":"describe"}"# };
+        let described = guest.call(request, 100).and_then(|json| description::keep(&json));
         let description = described.map_err(|failure| match guest.has_only_start() {
             true => Failure::new(failure.kind, format!("{}. {NO_START}", failure.message)),
             false => failure,
@@ -412,7 +422,13 @@ impl Plugin {
 
     /// The last of these inputs, for a node that lives in the guest's memory.
     pub(crate) fn step_memory(&self, inputs: &Inputs) -> Outcome<Stepped> {
-        self.memoised(inputs.hash(), |calls| calls.replay(inputs))
+        self.memoised(inputs.hash(), |calls| {
+            calls.steps += 1;
+            if REPLAYED_STEPS.contains(&calls.steps) {
+                calls.drop_guest();
+            }
+            calls.replay(inputs)
+        })
     }
 }
 
@@ -435,9 +451,14 @@ impl Calls {
         let answer = guest.call(request, if is_rationed { RATIONED_FUEL_PERCENT } else { 100 });
         match answer {
             Ok(_) => self.guest = Some(guest),
-            Err(_) => self.slots.iter_mut().for_each(|(_, inputs)| *inputs = None),
+            Err(_) => self.drop_guest(),
         }
         answer
+    }
+
+    fn drop_guest(&mut self) {
+        self.guest = None;
+        self.slots.iter_mut().for_each(|(_, inputs)| *inputs = None);
     }
 
     /// Takes a step twice more in a guest that has taken no other. State outside the node's own shows as a difference.
@@ -489,9 +510,16 @@ impl Calls {
         let mut answer = String::new();
         for input in missing.into_iter().rev() {
             answer = self.call(&format!(r#"{{"slot":{slot},{}}}"#, input.fields))?;
+            if self.guest.as_mut().is_some_and(|guest| guest.has_pending_job()) {
+                // The job would be blamed on the next step too.
+                self.drop_guest();
+                return Err(Failure::new(FailureKind::Exception, PENDING_PROMISE));
+            }
             let print = fingerprint_of(&answer);
             if *input.answer.get_or_init(|| print) != print {
-                return Err(nondeterministic("a replay of the node's inputs differs"));
+                return Err(nondeterministic(
+                    "a replay of the node's inputs differs. Keep all state in the node, none in globals or static fields",
+                ));
             }
         }
         self.slots[SLOTS - 1].1 = Some(inputs.hash());

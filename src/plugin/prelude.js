@@ -9,6 +9,8 @@
   // The native program has a faster one, which writes the same text.
   const stringify = globalThis.hostStringify ?? JSON.stringify;
   delete globalThis.hostStringify;
+  const { eventLoop } = globalThis;
+  delete globalThis.eventLoop;
   const { entries, keys, freeze, isFrozen, hasOwn } = Object;
   const TONES = ['leader', 'follower', 'candidate', 'joining'];
   const COLUMNS_MAX = 32;
@@ -35,29 +37,17 @@
   let current;
   let missingName;
 
-  /** Whether the author's module has run. Libraries look at the clock and seed their hashes while they load. */
-  let isLoaded = false;
-  let drawsWhileLoading = 0;
-  const ONLY_STATE = 'a step depends only on its state and event';
-
-  function forbid(what, advice) {
-    throw new Error(`${what} is not available: ${advice}`);
-  }
-  // The multiples of the golden ratio are spread evenly.
-  Math.random = () =>
-    isLoaded ? forbid('Math.random', 'give a timer a range instead') : (++drawsWhileLoading * 0.6180339887498949) % 1;
-  // A library may keep it, or ask whether a value is an instance of it. Dates depend on the time zone, so there are none.
-  globalThis.Date = () => {
-    forbid('Date', ONLY_STATE);
-  };
-  Date.now = () => (isLoaded ? forbid('Date', ONLY_STATE) : 0);
-  Date.parse = Date.UTC = () => forbid('Date', ONLY_STATE);
-  for (const name of ['performance', 'WeakRef', 'FinalizationRegistry', 'queueMicrotask']) {
-    Object.defineProperty(globalThis, name, { get: () => (isLoaded ? forbid(name, ONLY_STATE) : undefined) });
+  // A library that asks for these while it loads takes its fallback.
+  for (const name of ['WeakRef', 'FinalizationRegistry']) {
+    const get = () => {
+      if (plugin) throw new Error(`${name} is not available: keep an ordinary reference`);
+    };
+    Object.defineProperty(globalThis, name, { get });
   }
   for (const type of [Map, Set, Promise, RegExp]) {
     type.prototype.toJSON = () => {
-      throw new TypeError(`a ${type.name} is not JSON: use an array or a plain object. ${MEMORY_ADVICE}`);
+      const advice = plugin?.state === 'memory' ? 'Write [...set] or Object.fromEntries(map)' : MEMORY_ADVICE;
+      throw new TypeError(`a ${type.name} is not JSON: use an array or a plain object. ${advice}`);
     };
   }
 
@@ -70,6 +60,7 @@
     if (copies.has(value)) return copies.get(value);
     if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return value.slice();
     if (value instanceof RegExp) return new RegExp(value);
+    if (value instanceof Date) return new Date(value.getTime());
     const Type = [Array, Map, Set].find((type) => value instanceof type) ?? Object;
     const copy = Type === Array ? new Array(value.length) : new Type();
     copies.set(value, copy);
@@ -82,12 +73,12 @@
 
   /** What to do instead, by the names that other JavaScript hosts define. */
   const ADVICE = {
-    'setTimeout setInterval setImmediate': 'use ctx.setTimer(id, ms), with a handler in timers',
-    'clearTimeout clearInterval': 'use ctx.cancelTimer(id)',
+    'requestAnimationFrame requestIdleCallback': 'use setTimeout or ctx.setTimer',
     'require module exports': 'a plug-in is one ES module: export default { name, init, … }',
     'fetch WebSocket XMLHttpRequest': 'use ctx.send(to, kind, body)',
     'localStorage process window document': 'a node has only ctx, its state and the disk of ctx.save',
-    crypto: 'make ids from ctx.me and a counter in the state',
+    crypto: "make ids from ctx.me and a counter, or with state: 'memory' from Math.random",
+    'EventTarget Event CustomEvent TextEncoder TextDecoder AbortController': 'import a polyfill before your own code',
   };
 
   /** The output of `console`, and the likely mistakes, in the present call. */
@@ -173,7 +164,7 @@
   /** Checks what a handler returns. An arrow function may return any part of the state by accident. */
   function checkResult(result, state, name) {
     if (typeof result !== 'object' || result === null) return;
-    if (result instanceof Promise) throw new TypeError('a handler cannot be async');
+    if (result instanceof Promise) throw new TypeError('a handler cannot be async: remove “async” and “await”');
     if (plugin.state === 'memory' || Array.isArray(result)) return;
     const [own, wanted] = [keys(result), keys(state)];
     const isAlike = own.every((key) => wanted.includes(key)) || wanted.every((key) => own.includes(key));
@@ -379,16 +370,17 @@
   };
   Object.setPrototypeOf(Context.prototype, new Proxy({}, { get: noteMissing }));
 
+  const isOfLab = (value) => value instanceof Context || eventLoop.isTimer(value);
+
   /** The public data of any object, with an array for a Set and an object for a Map. */
   function plainOf(value, outer = []) {
     if (!isObject(value)) return typeof value === 'bigint' ? String(value) : value;
-    if (outer.includes(value) || value instanceof Context) return undefined;
+    if (outer.includes(value) || isOfLab(value)) return undefined;
+    if (value instanceof Date) return value.toJSON();
     const plain = (item) => plainOf(item, [...outer, value]);
     if (Array.isArray(value) || value instanceof Set) return Array.from(value, plain);
     const fields = (value instanceof Map ? [...value] : entries(value)).map(([key, item]) => [key, plain(item)]);
-    return Object.fromEntries(
-      fields.filter(([key, item]) => typeof item !== 'function' && !(value[key] instanceof Context)),
-    );
+    return Object.fromEntries(fields.filter(([key, item]) => typeof item !== 'function' && !isOfLab(value[key])));
   }
 
   function view(state) {
@@ -411,8 +403,8 @@
     return `{"state":${json},${watched}"effects":[${effects.length > 1 ? effects.join() : (effects[0] ?? '')}]}`;
   }
 
-  function init(ctx, disk) {
-    const state = plugin.init(ctx, readDisk(disk));
+  function init(ctx, disk, seed) {
+    const state = plugin.init(ctx, readDisk(disk), seed);
     if (typeof state !== 'object' || state === null) throw new TypeError('init must return the state, an object');
     Context.handleOwn(ctx, state);
     return state;
@@ -540,7 +532,9 @@
     return lacksNode ? { ...proof, request: `${proof.request} at {node}` } : proof;
   }
 
-  function describe() {
+  /** `usesTime`: the source may have timers, read the clock or draw numbers. */
+  function describe({ usesTime }) {
+    const hasEventLoop = (usesTime && plugin.state === 'memory') || undefined;
     const { name, title, summary, welcome, state, convergenceMs, workload, notes, members } = plugin;
     const proof = describeProof();
     const list = (table, main, make) => entries(table ?? {}).map(([id, entry]) => make(id, full(entry, main)));
@@ -560,7 +554,10 @@
         id,
         shape: shape ?? plugin.shapes?.[id] ?? guessShape(id),
       })),
-      timers: list(plugin.timers, 'run', (id, { run, ...rest }) => ({ id, ...rest })),
+      timers: list(plugin.timers, 'run', (id, { run, ...rest }) => ({ id, ...rest })).filter(
+        ({ id }) => hasEventLoop || id !== eventLoop.TIMER,
+      ),
+      hasEventLoop,
       requests: list(plugin.requests, 'run', (line, { run, ...rest }) => {
         const example = line.includes('{node}') ? '' : line.replaceAll(/\{\w+\}/g, 'x');
         return { line, title: titled(line.split(' ')[0]), example, sent: rest.example === undefined, ...rest };
@@ -604,7 +601,7 @@
   }
 
   function load(module) {
-    isLoaded = true;
+    eventLoop.begin(module?.default);
     freeze(globalThis);
     plugin = module?.default;
     if (typeof plugin?.init !== 'function' || typeof plugin.name !== 'string') {
@@ -616,6 +613,7 @@
       throw new TypeError(`a protocol has no field “${unknown}”: expected ${FIELDS.join(', ')}. ${advice}`);
     }
     deepFreeze(plugin);
+    plugin = eventLoop.around(plugin);
     forms = Object.values(plugin.requests ?? {});
     const listed = (table, isInvariant) =>
       entries(table ?? {}).map(([name, entry]) => [idOf(name), { ...full(entry, 'check'), isInvariant }]);
@@ -629,11 +627,12 @@
     const fresh = {};
     for (const me of parts ? Object.values(parts).map((names) => names[0]) : ['a']) {
       const fields = { me, nodes, parts, rules, params, diskGeneration: 0 };
-      Object.assign(fresh, view(init(new Context(fields, [], undefined, plugin.timing?.clock ? 0 : undefined), {})));
+      const now = plugin.timing?.clock || plugin.state === 'memory' ? 0 : undefined;
+      Object.assign(fresh, view(init(new Context(fields, [], undefined, now), {})));
     }
     const ids = keys(fresh).filter((id) => /^\w+$/.test(id));
     vectors = ids.filter((id) => Array.isArray(fresh[id]) && fresh[id].length > 1 && fresh[id].every(Number.isFinite));
-    const kinds = { role: 'role', term: 'term', leader: 'node' };
+    const kinds = { role: 'role', term: 'term', leader: 'node', host: 'node', primary: 'node' };
     columns = ids.slice(0, COLUMNS_MAX).map((id) => [id, { kind: kinds[id] }]);
   }
 
@@ -728,7 +727,7 @@
         const effects = [];
         const ctx = new Context(request.ctx, effects, replacer, request.now);
         if (request.slot !== undefined) firstContexts[request.slot] = ctx;
-        return stepped(init(ctx, request.disk), effects, request, replacer);
+        return stepped(init(ctx, request.disk, request.seed), effects, request, replacer);
       }
       case 'judge':
       case 'sometimes':
@@ -751,7 +750,7 @@
         return stringify({ withinMs: Math.min(Math.ceil(ms), 2 ** 32 - 1) });
       }
       case 'describe':
-        return stringify(describe());
+        return stringify(describe(request));
       case 'load':
         load(value);
         return '{"loaded":true}';
@@ -850,6 +849,8 @@
       ...shared,
       seal,
       sampleSettings,
+      eventLoop,
+      plugin: () => plugin,
       columns: () => columns,
       properties: () => properties,
     }) ?? respond;

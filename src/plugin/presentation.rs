@@ -3,6 +3,7 @@
 use std::sync::LazyLock;
 
 use consensus_lab_api::node::{Answer, AnswerKind, Roster, fingerprint_of};
+use consensus_lab_api::view::conventions::{ROLE_COLUMN, role_tone};
 use consensus_lab_api::view::{
     Column, ComputedLists, Content, Describe, Description, Drawing, MessageFormat, MessageShape, MessageStyle,
     Narration, Narrator, NodeView, RealTime, Relation, RequestForm, RequestFormat, RoundTrips, RuntimeTraits,
@@ -54,9 +55,15 @@ fn show(node: &NodeView<'_, Plugged>, is_role_only: bool) -> Option<Outcome<Show
 
 fn cell(node: &NodeView<'_, Plugged>, column: usize) -> Content {
     let Some(plugin) = &node.state.code.0 else { return Content::none() };
-    let is_role = plugin.description.columns.get(column).is_some_and(|it| it.id == "role");
+    let is_role = plugin.description.columns.get(column).is_some_and(|it| it.id == ROLE_COLUMN);
     match show(node, is_role) {
-        Some(Ok(shown)) => shown.cells.get(column).map_or_else(Content::none, |cell| cell.content(plugin)),
+        Some(Ok(shown)) => {
+            let content = shown.cells.get(column).map_or_else(Content::none, |cell| cell.content(plugin));
+            match &content.values[..] {
+                [role] if is_role && content.tone.is_empty() => Content { tone: role_tone(role), ..content },
+                _ => content,
+            }
+        }
         Some(Err(failure)) if column == 0 => Content::word(failure.to_string()).toned("bad"),
         _ => Content::none(),
     }

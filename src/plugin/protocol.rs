@@ -2,6 +2,7 @@
 
 use std::sync::{Arc, LazyLock};
 
+use consensus_lab_api::loaded::LOG_NOTE_KIND;
 use consensus_lab_api::node::{
     Answer, AnswerKind, ClusterView, Context, Delay, Effect, Effects, Event, Finding, Importance, KeyFields, NodeId,
     Observation, Property, Protocol, Requirement, Roster, Sometimes, fingerprint_of,
@@ -9,7 +10,7 @@ use consensus_lab_api::node::{
 
 use consensus_lab_api::system_model::Part;
 
-use crate::description::{Description, LOG_KIND, NOTE_KINDS, StateKind, WAKE_TIMER};
+use crate::description::{Description, NOTE_KINDS, StateKind, WAKE_TIMER};
 use crate::failure::{Failure, FailureKind};
 use crate::inspector::calls::{self, Call};
 use crate::limits::{DISK_BYTES_MAX, EFFECTS_MAX, PROPERTIES_MAX};
@@ -96,7 +97,11 @@ fn step(
         return host.step(plugin, ctx, state, (op, rest), out).map(|()| None);
     }
     let now = ctx.clock.map(|(now_ms, _)| format!(r#""now":{},"#, ctx.local_clock.read_ms(now_ms))).unwrap_or_default();
-    let request = [r#"{"op":""#, op, r#"","#, &node_context(plugin, ctx), ",", &now, rest, "}"].concat();
+    // A real node has no run whose seed it could share, and its recording has to draw the same numbers.
+    let seed = ctx.clock.filter(|_| op == "start" && plugin.description.has_event_loop);
+    let seed =
+        seed.map(|(_, seed)| format!(r#""seed":"{}","#, if ctx.is_real_time { 0 } else { seed })).unwrap_or_default();
+    let request = [r#"{"op":""#, op, r#"","#, &node_context(plugin, ctx), ",", &now, &seed, rest, "}"].concat();
     let (stepped, inputs) = match plugin.state_kind() {
         StateKind::Value => {
             calls::record(|| Call::Step(request.clone()));
@@ -174,7 +179,8 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
     let timer = |word: &str| timers::read(description, word);
     // A program's debug output is plentiful, and would crowd out its notes.
     let importance = description.wasi.then_some(wire::Importance::Trivial);
-    let log_note = |text| Note { kind: Name(LOG_KIND), text, has_subject: true, importance, column: NoteColumn(None) };
+    let log_note =
+        |text| Note { kind: Name(LOG_NOTE_KIND), text, has_subject: true, importance, column: NoteColumn(None) };
     Ok(match effect {
         wire::Effect::Send { to, kind, body, label, text, term } => {
             let known =

@@ -12,6 +12,7 @@ use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::{ParamError, ParamSet, Roster, RuleInfo};
 use consensus_lab_api::registry::{Registration, Registry};
 use consensus_lab_api::system_model::SystemModel;
+use consensus_lab_api::view::conventions::is_leader;
 use consensus_lab_api::view::{
     CellKind, ColumnInfo, ColumnStyle, Domain, Proof, RequestForm, RoleInfo, SearchStart, Tolerance, Workload,
 };
@@ -107,6 +108,8 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     });
     info.columns.splice(..COLUMNS_MAX, columns);
     info.appearance.columns.splice(..0, it.columns.iter().zip(1..).map(|(column, rank)| column_style(column, rank)));
+    info.appearance.hub_columns =
+        it.columns.iter().map(|column| column.id.as_str()).filter(|id| is_leader(id)).collect();
     if it.timers.iter().all(|timer| timer.routine) {
         info.appearance.timeout_rank = 0;
     }

@@ -142,7 +142,7 @@ globalThis.extendPrelude = ({ respond, stringify, judge, sampleSettings, propert
     const answer = ask({
       op: event ? 'step' : 'start',
       ctx: { me, diskGeneration: 0, ...settings },
-      now: plugin.timing?.clock ? atMs : undefined,
+      now: plugin.timing?.clock || plugin.state === 'memory' ? atMs : undefined,
       slot: plugin.state === 'memory' ? index : undefined,
       state: nodes[index]?.state,
       disk: {},

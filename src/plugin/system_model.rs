@@ -30,8 +30,8 @@ pub fn of(description: &Description) -> Result<SystemModel, Failure> {
     if workload.lost_disks > 0 && excluded.contains(&FaultKind::Wipe) {
         return Err(Failure::invalid("workload.lostDisks asks for the fault “wipe”, which excludedFaults rules out"));
     }
-    let has_local_clock = description.timing.as_ref().is_some_and(|timing| timing.clock);
-    if has_local_clock && description.wasi {
+    let declares_clock = description.timing.as_ref().is_some_and(|timing| timing.clock);
+    if declares_clock && description.wasi {
         return Err(Failure::invalid("timing.clock is not for a WASI program, which reads the clock of WASI"));
     }
     if description.parts.iter().filter(|part| part.count.is_none()).count() > 1 {
@@ -42,7 +42,9 @@ pub fn of(description: &Description) -> Result<SystemModel, Failure> {
         lost_disks_max: workload.lost_disks,
         has_ordered_links,
         has_timing: description.timing.is_some(),
-        has_local_clock,
+        has_local_clock: declares_clock || description.has_event_loop,
+        // An event loop sets its own clock forward.
+        rounds_timers_up: declares_clock,
         parts: description.parts.iter().map(|it| part(description, it)).collect::<Result<_, _>>()?,
     })
 }

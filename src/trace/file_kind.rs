@@ -19,7 +19,7 @@ pub enum FileKind {
     SavedRun,
     /// A client history, also in a Markdown fence.
     History,
-    /// The output of a model checker, a log of etcd's raft, or any other JSON.
+    /// Frames, the output of a model checker, a log of etcd's raft, or any other JSON.
     Trace,
     /// A protocol in JavaScript.
     Plugin,
@@ -83,7 +83,7 @@ mod tests {
             (&format!("It fails:\n```json\n{operation}\n```\n"), FileKind::History),
             ("State 1: <Initial predicate>\n/\\ x = [a |-> 1,\n  protocol |-> 2]\n", FileKind::Trace),
             ("// Mine\nexport default {};\n", FileKind::Plugin),
-            ("```json\n{}\n```\n```consensus-lab\nprotocol raft\n```\n", FileKind::Document),
+            ("```json\n{\"port\": 80}\n```\n```consensus-lab\nprotocol raft\n```\n", FileKind::Document),
             ("Dear reader,\n", FileKind::Unknown),
             ("", FileKind::Unknown),
         ] {

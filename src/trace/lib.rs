@@ -1,10 +1,11 @@
-//! Readers of traces that other tools have recorded: ITF (Quint, Apalache), TLC's output and JSON dumps, and logs of etcd's raft.
+//! Readers of recorded runs: a program's own frames, ITF (Quint, Apalache), TLC's output and JSON dumps, and logs of etcd's raft.
 //!
 //! Each becomes one table of states, or an error with its position. Nothing in a trace is executed, every size has a
 //! bound, and reading takes time in proportion to the text.
 //!
 //! - `file_kind`: what a text is meant as
 //! - `json`: JSON values with their positions
+//! - `frames`: what a user's own program writes
 //! - `document`, `itf`, `tlc`: the outer structure of JSON traces
 //! - `tlc_text`, `toolbox`, `tla`: what TLC prints and the Toolbox exports, and their values
 //! - `embedded`: a trace inside other text
@@ -25,6 +26,7 @@ mod etcd;
 mod event;
 mod expression;
 mod file_kind;
+mod frames;
 mod history;
 mod invariants;
 mod itf;
@@ -42,6 +44,7 @@ mod toolbox;
 use thiserror::Error;
 
 pub use file_kind::{FileKind, SAVED_RUN_MAGIC};
+pub use frames::{FRAMES_BYTES_MAX, FRAMES_MAX, Network};
 pub use json::parse_number;
 pub use table::{CellValue, CheckedProperty, Trace, TraceColumn, TraceEnvelope, TraceState, Violation};
 
@@ -60,10 +63,10 @@ pub const COLUMNS_MAX: usize = 200;
 /// The title of a trace that does not name its source. A caller that knows the file's name shows that instead.
 pub const UNTITLED: &str = "A trace";
 
-const NOT_A_TRACE: &str = "This is not a trace. Expected ITF (with “vars” and “states”), a counterexample of \
-                           TLC as text or from -dumpTrace json, or a log of etcd's raft with one JSON “event” per line.";
+const NOT_A_TRACE: &str = "This is not a trace. Expected frames (objects with “nodes”, in an array or one on each line), \
+                           ITF (with “vars” and “states”), a counterexample of TLC as text or from -dumpTrace json, or a log of etcd's raft with one JSON “event” per line.";
 const NOT_SUPPORTED: &str = "This is neither a scenario nor a trace. A scenario has a line like “protocol raft”. A trace is \
-                             ITF, a counterexample of TLC, a log of etcd's raft, or a Jepsen history.";
+                             frames in JSON, ITF, a counterexample of TLC, a log of etcd's raft, or a Jepsen history.";
 
 /// An error in a trace, with its position.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -99,7 +102,7 @@ fn starts_like_json(text: &str) -> bool {
 
 /// The number that a trace's own tool gives to its first state: TLC counts from 1.
 pub fn first_state_number(text: &str) -> usize {
-    if has_operations(text) {
+    if has_operations(text) || frames::are_meant(text) {
         return 0;
     }
     let embedded = embedded::extract(text);
@@ -130,14 +133,19 @@ fn tla_document(text: &str) -> Option<Result<document::Document, TraceError>> {
 /// # Errors
 /// The text is not a valid trace, or is too large.
 pub fn read(text: &str) -> Result<Trace, TraceError> {
+    if frames::are_meant(text) {
+        return frames::read(text);
+    }
     if text.len() > BYTES_MAX {
         return Err(TraceError::at(text, 0, format!("The trace has more than {} MB.", BYTES_MAX >> 20)));
     }
-    read_supported(text).map_err(|error| match FileKind::of(text) {
+    let mut trace = read_supported(text).map_err(|error| match FileKind::of(text) {
         FileKind::History | FileKind::Trace => other_outputs::recognise(text).unwrap_or(error),
         FileKind::Unknown => TraceError::at(text, 0, NOT_SUPPORTED),
         _ => TraceError::at(text, 0, NOT_A_TRACE),
-    })
+    })?;
+    trace.notices.extend(frames::doubt(text));
+    Ok(trace)
 }
 
 fn read_supported(text: &str) -> Result<Trace, TraceError> {
@@ -151,6 +159,9 @@ fn read_supported(text: &str) -> Result<Trace, TraceError> {
     }
     if embedded.is_some() && has_operations(text) {
         return history::read(text);
+    }
+    if embedded.is_some() && frames::are_meant(text) {
+        return frames::read(text);
     }
     let is_log = || log_lines::has_event(text) || log_lines::is_reformatted(text);
     let document = match starts_like_json(text).then(|| document::read(text)) {

@@ -1,6 +1,6 @@
-//! Recognises what Quint, Apalache and TLC write besides traces, so that the error can name the file to open instead.
+//! Recognises what Quint, Apalache, TLC and a user's program write besides traces, so that the error can say what to do.
 
-use super::TraceError;
+use super::{TraceError, frames, starts_like_json};
 
 const QUINT: &str = "This is Quint's console output. Run the same command with “--out-itf trace.itf.json”, and open \
                      that file.";
@@ -10,6 +10,10 @@ const APALACHE_LOG: &str = "This is Apalache's console output. Open the ITF file
                             violation1.itf.json.";
 const TLC_MODULE: &str = "This is the module that TLC generates to explore a trace. Open TLC's console output instead, \
                           or run TLC with “-dumpTrace json trace.json” and open that file.";
+const BEFORE_FRAMES: &str = "This line is no frame, although frames follow it. Let the program print everything else to \
+                             its standard error.";
+/// So many lines may be a program's greeting.
+const GREETING_LINES_MAX: usize = 20;
 
 /// The error for such a text, at the line that shows what it is.
 pub fn recognise(text: &str) -> Option<TraceError> {
@@ -20,7 +24,9 @@ pub fn recognise(text: &str) -> Option<TraceError> {
         }
         at += line.len();
     }
-    None
+    let is_frame = |line: &str| line.starts_with("{\"") && frames::are_meant(line);
+    let precedes_frames = !starts_like_json(text) && text.lines().take(GREETING_LINES_MAX).any(is_frame);
+    precedes_frames.then(|| TraceError::at(text, text.len() - text.trim_start().len(), BEFORE_FRAMES))
 }
 
 fn advice(line: &str) -> Option<&'static str> {

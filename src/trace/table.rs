@@ -2,6 +2,7 @@
 
 use consensus_lab_api::view::ClientCall;
 
+use super::frames::Network;
 use super::{CHANGES_MAX, STATES_MAX, TEXT_BYTES_MAX};
 
 /// A parsed trace.
@@ -27,12 +28,14 @@ pub struct Trace {
     pub doubt: Option<String>,
     /// The operations of a client history. Other traces have none.
     pub calls: Vec<ClientCall>,
-    /// For each cell in row-major order, its values and the states at which they begin.
-    cells: Vec<Vec<(u32, CellValue)>>,
+    /// What only a program's own frames have.
+    pub network: Option<Network>,
+    /// By row and column: the values of a cell, and the states at which they begin. A row may lack its last columns.
+    cells: Vec<Vec<Vec<(u32, CellValue)>>>,
     /// How many bytes of text the cells hold.
     bytes: usize,
-    /// All changes in order, as pairs of state and cell index.
-    changes: Vec<(u32, u32)>,
+    /// All changes in order, each as its state, row and column.
+    changes: Vec<(u32, u16, u16)>,
 }
 
 /// A column of the table.
@@ -60,12 +63,16 @@ impl CellValue {
     pub fn word(text: impl Into<Box<str>>) -> Self {
         Self { text: text.into(), ..Self::default() }
     }
+
+    fn bytes(&self) -> usize {
+        self.text.len() + self.parts.iter().map(|part| part.len()).sum::<usize>()
+    }
 }
 
 /// A state, and what led to it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TraceState {
-    /// What happened, in a sentence.
+    /// What happened, in a sentence. A frame has its whole text here, which may be empty.
     pub sentence: String,
     /// Further details, one sentence each.
     pub reasons: Vec<String>,
@@ -119,14 +126,14 @@ pub struct Violation {
 impl Trace {
     /// A table without states.
     pub(super) fn new(title: String, about: String, columns: Vec<TraceColumn>, rows: Vec<String>) -> Self {
-        let cells = vec![Vec::new(); columns.len() * rows.len()];
+        let cells = vec![Vec::new(); rows.len()];
         Self { title, about, columns, rows, cells, ..Self::default() }
     }
 
     /// Adds a row and returns its index.
     pub(super) fn add_row(&mut self, name: String) -> usize {
         self.rows.push(name);
-        self.cells.resize(self.rows.len() * self.columns.len(), Vec::new());
+        self.cells.push(Vec::new());
         self.rows.len() - 1
     }
 
@@ -147,8 +154,9 @@ impl Trace {
     /// # Errors
     /// The table exceeds its size limits.
     pub(super) fn put(&mut self, row: usize, column: usize, shown: CellValue) -> Result<(), String> {
-        let cell = row * self.columns.len() + column;
-        let history = &mut self.cells[cell];
+        let cells = &mut self.cells[row];
+        cells.resize_with(cells.len().max(column + 1), Vec::new);
+        let history = &mut cells[column];
         let before = history.last().map(|(_, shown)| shown);
         if before.map_or(shown == CellValue::default(), |before| *before == shown) {
             return Ok(());
@@ -156,30 +164,43 @@ impl Trace {
         if self.changes.len() >= CHANGES_MAX {
             return Err(format!("More than {CHANGES_MAX} cells change in this trace."));
         }
-        self.bytes += shown.text.len() + shown.parts.iter().map(|part| part.len()).sum::<usize>();
-        if self.bytes > TEXT_BYTES_MAX {
+        if self.bytes + shown.bytes() > TEXT_BYTES_MAX {
             return Err(format!("The table of this trace has more than {} MB of text.", TEXT_BYTES_MAX >> 20));
         }
         let moment = self.moments.len().saturating_sub(1) as u32;
+        self.bytes += shown.bytes();
         history.push((moment, shown));
-        self.changes.push((moment, cell as u32));
+        self.changes.push((moment, row as u16, column as u16));
         Ok(())
+    }
+
+    /// Goes back to when it had so many states, rows and columns.
+    pub(super) fn truncate(&mut self, states: usize, rows: usize, columns: usize) {
+        while let Some((_, row, column)) = self.changes.pop_if(|(at, ..)| *at as usize >= states) {
+            let undone = self.cells[usize::from(row)][usize::from(column)].pop();
+            self.bytes -= undone.map_or(0, |(_, shown)| shown.bytes());
+        }
+        self.envelopes.truncate(self.envelopes.partition_point(|envelope| envelope.sent < states));
+        self.moments.truncate(states);
+        self.rows.truncate(rows);
+        self.cells.truncate(rows);
+        self.columns.truncate(columns);
     }
 
     /// The content of a cell at a state; `None` if it has been empty so far.
     pub fn cell(&self, moment: usize, row: usize, column: usize) -> Option<&CellValue> {
-        let history = self.cells.get(row * self.columns.len() + column)?;
+        let history = self.cells.get(row)?.get(column)?;
         let after = history.partition_point(|(from, _)| *from as usize <= moment);
         history.get(after.checked_sub(1)?).map(|(_, shown)| shown)
     }
 
     /// The cells that change at a state, as sorted pairs of row and column.
     pub fn changed(&self, moment: usize) -> Vec<(usize, usize)> {
-        let from = self.changes.partition_point(|(at, _)| (*at as usize) < moment);
-        let here = self.changes[from..].iter().take_while(|(at, _)| *at as usize == moment);
-        let mut cells: Vec<usize> = here.map(|(_, cell)| *cell as usize).collect();
+        let from = self.changes.partition_point(|(at, ..)| (*at as usize) < moment);
+        let here = self.changes[from..].iter().take_while(|(at, ..)| *at as usize == moment);
+        let mut cells: Vec<(usize, usize)> = here.map(|(_, row, column)| ((*row).into(), (*column).into())).collect();
         cells.sort_unstable();
         cells.dedup();
-        cells.into_iter().map(|cell| (cell / self.columns.len(), cell % self.columns.len())).collect()
+        cells
     }
 }

@@ -52,7 +52,7 @@ fn a_timed_run_loses_its_gossip_its_spare_faults_and_a_whole_earlier_round() {
 }
 
 #[test]
-fn the_terminal_and_figures_print_the_rows() {
+fn the_terminal_prints_the_rows_and_a_figure_has_their_cards() {
     let text = output("text", LOCK, &["run", "--explain"], FORGOTTEN);
     for part in [
         "The property reads “Holds”, which is true at b and c. The failure needs these 8 steps.",
@@ -63,8 +63,9 @@ fn the_terminal_and_figures_print_the_rows() {
     ] {
         assert!(text.contains(part), "{part}: {text}");
     }
-    let figure = output("figure", LOCK, &["render", "--at", "first-failure", "--as", "markdown"], FORGOTTEN);
-    assert_eq!(figure.matches("\n1. step ").count(), 8, "{figure}");
+    let figure = output("figure", LOCK, &["render", "--view", "over-time", "--as", "markdown"], FORGOTTEN);
+    assert_eq!(figure.matches("\n*frame ").count(), 8, "{figure}");
+    assert!(figure.contains("| ✗ true |") && !figure.contains("Lines:"), "{figure}");
 }
 
 #[test]

@@ -524,20 +524,9 @@ export class ConsensusLab extends withProperties(Base) {
     return this.#send({ do: 'pause' });
   }
 
-  /**
-   * @param {number | string | {marker: 'next' | 'prev' | 'failure'}} target - a frame number, a percentage such as
-   *   "50%", or a marker
-   */
+  /** @param {import('./view/commands.js').SeekTarget} target */
   seek(target) {
-    if (typeof target === 'object') {
-      return this.#send(
-        target.marker === 'failure' ? { do: 'failure' } : { do: 'mark', by: target.marker === 'next' ? 1 : -1 },
-      );
-    }
-    const share = typeof target === 'string' ? /^([\d.]+)%$/.exec(target)?.[1] : undefined;
-    if (share !== undefined) return this.#send({ do: 'seek-share', share: Number(share) / 100 });
-    const frame = Number(target);
-    return this.#send({ do: 'seek', frame: Number.isFinite(frame) ? frame : 0 });
+    return this.#send({ do: 'seek-target', target });
   }
 
   /**
@@ -551,6 +540,15 @@ export class ConsensusLab extends withProperties(Base) {
   /** Runs one script line at the current frame. Rejects if the line is refused. @param {string} line */
   act(line) {
     return this.#send(line);
+  }
+
+  /**
+   * Adds one of a program's own frames, or several. An element that has no script or file starts with these.
+   * @param {object | object[] | string} frames - as objects or as JSON
+   */
+  addFrames(frames) {
+    if (!(this.#text() || this.src || this.scenario)) this.script = '[]';
+    return this.#send({ do: 'add-frames', text: typeof frames === 'string' ? frames : `\n${JSON.stringify(frames)}` });
   }
 
   /** Replays the run, on a new branch, without the action that produced `frame`. @param {number} frame */

@@ -34,6 +34,7 @@ import { LAUNCHER } from '../build/program.mjs';
 import { bugRows } from './bugs.mjs';
 import { detectionRows } from './detection.mjs';
 import { figureRows } from './figures.mjs';
+import { frameRows } from './frames.mjs';
 import { stallRows } from './stalls.mjs';
 import { mutantRows } from './mutants.mjs';
 import { homeRows } from './home.mjs';
@@ -130,6 +131,7 @@ const GROUPS = {
   home: { about: 'the home screen: first table, clicks, controls, longest task', rows: homeRows },
   sizes: { about: 'download sizes', rows: sizeRows },
   figures: { about: 'the size of a story as SVG', rows: figureRows, isNative: true },
+  frames: { about: 'a program’s own frames: ten times as many, and adding one', rows: frameRows },
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
   tables: { about: 'the memory of `run --tables` for 50 nodes', rows: tablesRows },
   soak: { about: 'the memory of a real-time cluster over ten minutes', rows: soakRows, isExtra: true },

@@ -1,11 +1,11 @@
 // Builds the lab as a single file with the element, the workers, a core for all protocols and traces, and all scenarios. That file works from
 // file: URLs, from any origin, and with bundlers that do not copy assets.
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { gzipSync } from 'node:zlib';
-import { announced } from '../shell.mjs';
+import { announced, must } from '../shell.mjs';
 import { TO_PKG, bundle, moduleBesideIt } from './bundler.mjs';
+import { targetFolder, toolProgram } from './cargo.mjs';
 import { PKG, WWW, isUpToDate } from './files.mjs';
 import { ALL, moduleOf } from './modules.mjs';
 
@@ -29,6 +29,17 @@ export async function buildSingleFile() {
   writeFileSync(SINGLE, ascii.replaceAll('Promise.resolve().then(', 'Promise.resolve(0).then('));
 }
 
+/** A file with gzip, in Base64. Zopfli takes some seconds, so its result is kept. @param {string} file */
+async function packed(file) {
+  const kept = path.join(await targetFolder(), 'single', `${path.basename(file)}.gz`);
+  if (!isUpToDate([kept], [file])) {
+    mkdirSync(path.dirname(kept), { recursive: true });
+    await must(`Compressing ${path.basename(file)}`, await toolProgram('xtask'), ['gzip', file, `${kept}.part`]);
+    renameSync(`${kept}.part`, kept);
+  }
+  return readFileSync(kept, 'base64');
+}
+
 /**
  * Replaces the modules that hold the URLs of the lab's assets with versions that embed the assets.
  * @returns {import('esbuild').Plugin}
@@ -38,12 +49,15 @@ function filesInside() {
   return {
     name: 'files-inside',
     setup(plugin) {
-      plugin.onLoad({ filter: /[\\/]engine[\\/]files\.js$/ }, () => {
-        const files = [
-          [`${ALL}.wasm`, readFileSync(moduleOf(ALL))],
-          ['list.json', read('scenarios.json')],
-          ...['rule-results.json', 'tours.json'].map((name) => [name, read(name)]),
-        ].map(([name, bytes]) => [name, gzipSync(/** @type {Buffer} */ (bytes), { level: 9 }).toString('base64')]);
+      plugin.onLoad({ filter: /[\\/]engine[\\/]files\.js$/ }, async () => {
+        /** @type {[name: string, file: string][]} */
+        const sources = [
+          [`${ALL}.wasm`, moduleOf(ALL)],
+          ['list.json', path.join(PKG, 'scenarios.json')],
+          ['rule-results.json', path.join(PKG, 'rule-results.json')],
+          ['tours.json', path.join(PKG, 'tours.json')],
+        ];
+        const files = await Promise.all(sources.map(async ([name, file]) => [name, await packed(file)]));
         const given = `const FILES = ${JSON.stringify(Object.fromEntries(files))};\n`;
         const worker = `const WORKER_CODE = ${JSON.stringify(read('worker.js').toString())};\n`;
         return { contents: given + worker + FETCHING, loader: 'js' };

@@ -51,6 +51,13 @@ export const METHODS = [
       'Applies a script action, like `crash Michel`, at the shown frame. At an earlier frame this creates a branch. Rejects with an error if the action is invalid.',
   },
   {
+    name: 'addFrames',
+    takes: 'frames: object | object[] | string',
+    gives: 'Promise<void>',
+    words:
+      'Adds [frames](handbook/own-network.md#record-frames), as objects or as JSON, to those that it shows. An element without a script, `src` or `scenario` starts with them. They are drawn in the next animation frame. Rejects if one is invalid.',
+  },
+  {
     name: 'strike',
     takes: 'frame: number',
     gives: 'Promise<void>',

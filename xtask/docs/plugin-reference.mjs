@@ -13,7 +13,7 @@ export const pluginFile = (name) => path.join(FOLDER, 'protocols', `${name}.js`)
 
 /** The description that the lab gets, with the prelude's defaults. @param {string} file */
 function descriptionOf(file) {
-  const prelude = readText(path.join(FOLDER, 'prelude.js'));
+  const prelude = ['event-loop.js', 'prelude.js'].map((name) => readText(path.join(FOLDER, name))).join('');
   // The prelude recognises only the plain objects of its own context, so the plug-in runs there too.
   const context = createContext();
   const plugin = runInContext(`(() => {${readText(file).replace('export default', 'return')}})()`, context);

@@ -92,8 +92,12 @@ pub struct Appearance {
     pub history_frames: u16,
     /// The ids of the columns that a table of Over time has besides those of its headline, the most important first.
     pub table_columns: Vec<&'static str>,
-    /// The id of the column that names the node through which a node's traffic goes.
-    pub hub_column: Option<&'static str>,
+    /// The ids of the columns that may name the node through which a node's traffic goes. The first that does counts.
+    pub hub_columns: Vec<&'static str>,
+    /// The ids of the columns that never change, which a card leaves out first.
+    pub constant_columns: Vec<&'static str>,
+    /// Whether a card's time has a third decimal where it needs one.
+    pub has_fine_times: bool,
 }
 
 impl Appearance {
@@ -110,7 +114,9 @@ impl Appearance {
             has_diagrams: false,
             history_frames: 0,
             table_columns: Vec::new(),
-            hub_column: None,
+            hub_columns: Vec::new(),
+            constant_columns: Vec::new(),
+            has_fine_times: false,
         }
     }
 }

@@ -3,6 +3,7 @@
 //! formatted and node ids are resolved to names.
 
 mod appearance;
+pub mod conventions;
 mod description;
 mod diagram;
 mod domain;

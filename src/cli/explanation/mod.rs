@@ -65,7 +65,7 @@ pub fn remedies(Explanation { rules, settings_summary, needs, .. }: &Explanation
 }
 
 /// The lines of a chain that its explanation's rows do not replace. A deadline is no step, so it keeps its line.
-pub fn lines_after_rows<'c>(explanation: &Explanation, chain: &'c [ChainEvent]) -> &'c [ChainEvent] {
+fn lines_after_rows<'c>(explanation: &Explanation, chain: &'c [ChainEvent]) -> &'c [ChainEvent] {
     match explanation.steps_kind {
         _ if rows::shown(explanation).is_empty() => chain,
         StepsKind::Liveness => &chain[chain.len().saturating_sub(1)..],

@@ -1,4 +1,4 @@
-//! Writes the rows of a failure that no rule prevents as text, for the terminal and for figures.
+//! Writes the rows of a failure that no rule prevents as text for the terminal.
 
 use consensus_lab_api::inspector::LINE_KINDS;
 use consensus_lab_api::view::list_of;

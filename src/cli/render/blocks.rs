@@ -21,7 +21,7 @@ use super::super::files::{composed, read_text};
 use super::super::report::placed_warning;
 use super::block_tables::{Story, first_foreign_line, has_broken_story, has_lines};
 use super::figure::FigureError;
-use super::{FigureOptions, Format, Protocols, check_script, draw, shown, switched};
+use super::{FigureOptions, Format, Protocols, check_script, draw, is_recorded, shown, switched};
 
 const LANGUAGE: &str = "consensus-lab";
 
@@ -260,6 +260,9 @@ fn figure_of(
         FigureError::Mismatch(message) => FigureError::Mismatch(format!("{name}: {message}")),
     };
     let script = read_text(&path).map_err(|error| invalid(format!("{name}: {error}")))?;
+    if is_recorded(&script) && has_lines(body) {
+        return Err(invalid(format!("{name} has frames or a trace, so its block has to be empty.")));
+    }
     if let Some(line) = first_foreign_line(body) {
         let message = "Beside “src”, the body of a block can only have tables, and starts with “table” or “without”.";
         return Err(FigureError::Invalid(Diagnostic::at_line(line, message)));

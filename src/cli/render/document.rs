@@ -3,13 +3,13 @@
 
 use std::fmt::Write as _;
 
+use consensus_lab_engine::lab::ChainEvent;
 use consensus_lab_engine::lab::card::TableCard;
 use consensus_lab_engine::lab::figure::{
     CardBody, Cards, Drawing, Section, Snapshot, Style, escape_html, escape_markdown,
 };
-use consensus_lab_engine::lab::{ChainEvent, Explanation};
 
-use super::super::explanation::{lines_after_rows, rows};
+use super::super::explanation::rows;
 use super::figure::{Capture, Figure};
 use super::{FigureOptions, View};
 
@@ -24,14 +24,18 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     let seed = escape_html(&figure.setup.seed);
     let title = escape_html(&figure.setup.title);
     // It finds those of the script too, unless it is given a frame.
-    let is_written = !figure.written.is_empty();
+    let is_written = !figure.written.is_empty() || (figure.trace.is_some() && options.moments.is_none());
     let start = match (options.is_real_time, is_written) {
         (true, _) => "real-time ".to_owned(),
         (false, true) => String::new(),
         (false, false) => format!("frame=\"{first}\" "),
     };
     let view_word = if is_written && view == View::Table { "table" } else { view.word() };
-    let mut attributes = format!("{start}seed=\"{seed}\" label=\"{title}\"");
+    let mut attributes = match figure.trace {
+        Some(_) if title.is_empty() => format!("{start}label=\"{}\"", figure.setup.protocol.title),
+        Some(_) => format!("{start}label=\"{title}\""),
+        None => format!("{start}seed=\"{seed}\" label=\"{title}\""),
+    };
     let frames: Vec<String> = named.iter().map(|capture| capture.frame.frame.to_string()).collect();
     let frames = if frames.len() > 1 && !is_written { frames.join(",") } else { String::new() };
     let controls = options.controls.as_deref().unwrap_or_default();
@@ -48,7 +52,8 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     let _ = writeln!(out, "<figcaption>{}</figcaption>", escape_html(&figure.verdict));
     // The element reads its script from here.
     let script = escape_html(figure.setup.script.trim_end()).replace('\n', "&#10;");
-    let _ = writeln!(out, "<details><summary>Script</summary><pre class=\"lab-script\">{script}&#10;</pre></details>");
+    let what = if figure.trace.is_some() { figure.setup.protocol.title } else { "Script" };
+    let _ = writeln!(out, "<details><summary>{what}</summary><pre class=\"lab-script\">{script}&#10;</pre></details>");
     out + "</figure>\n</consensus-lab>\n</div>\n"
 }
 
@@ -67,6 +72,7 @@ fn with_cards(figure: &Figure, options: &FigureOptions, write: impl Fn(&Cards<'_
     let places: Vec<String> = figure.moments.iter().map(|capture| figure.place(&capture.frame)).collect();
     let diagrams: Vec<Drawing>;
     let body = match options.view {
+        None | Some(View::OverTime) if figure.trace.is_some_and(|trace| !trace.has_picture) => CardBody::Table,
         None | Some(View::OverTime) => CardBody::Whole,
         Some(View::Table) => CardBody::Table,
         Some(View::Picture) => CardBody::Picture,
@@ -88,40 +94,23 @@ fn sections(figure: &Figure) -> Vec<Section> {
             violations.push(item);
         }
     }
+    if let Some(omitted) = figure.trace.map(|trace| trace.omitted).filter(|omitted| *omitted > 0) {
+        let shown = figure.moments.len();
+        violations.push((format!("These are {shown} of {} tables.", shown + omitted), false));
+    }
     let mut sections = vec![Section { heading: None, items: violations }];
-    for capture in &figure.moments {
-        let Some(explanation) = &capture.explanation else { continue };
-        let turns = events(figure, explanation).iter().map(|event| !event.instead.is_empty());
-        let turns = rows::shown(explanation).iter().map(|_| false).chain(turns);
+    // The steps of the user's own code, with their fields and lines, are for the terminal and the page's debugger.
+    let explanations = figure.moments.iter().filter_map(|capture| capture.explanation.as_ref());
+    for explanation in explanations.filter(|explanation| rows::shown(explanation).is_empty()) {
+        // The captions of an explanation's own tables have all its events, so the short chain is enough there.
+        let events = if figure.explains_failure { &explanation.short_chain } else { &explanation.chain };
+        let item = |event: &ChainEvent| {
+            let text = format!("{}: {} {}", explanation.place(event), event.text, event.instead);
+            (text.trim_end().to_owned(), !event.instead.is_empty())
+        };
         sections
-            .push(Section { heading: Some(introduction(capture)), items: chain(figure, capture).zip(turns).collect() });
+            .push(Section { heading: Some("How it happened:".to_owned()), items: events.iter().map(item).collect() });
     }
     sections.retain(|section| !section.items.is_empty());
     sections
-}
-
-/// What stands above the lines of a failure.
-fn introduction(capture: &Capture) -> String {
-    let with_rows = capture.explanation.as_ref().filter(|explanation| !rows::shown(explanation).is_empty());
-    let summary = with_rows.map_or("", |explanation| &explanation.steps_summary);
-    format!("{summary} How it happened:").trim_start().to_owned()
-}
-
-/// The events that led to a failure at this moment, a line each.
-fn chain(figure: &Figure, capture: &Capture) -> impl Iterator<Item = String> {
-    capture.explanation.iter().flat_map(|explanation| {
-        let rows = rows::of(explanation).into_iter().map(|row| {
-            let parts =
-                [&row.heading].into_iter().chain(&row.details).map(|part| part.strip_suffix('.').unwrap_or(part));
-            format!("{}: {}.", row.place, Vec::from_iter(parts).join(". "))
-        });
-        rows.chain(events(figure, explanation).iter().map(|event| {
-            format!("{}: {} {}", explanation.place(event), event.text, event.instead).trim_end().to_owned()
-        }))
-    })
-}
-
-/// The captions of an explanation's own tables have all its events, so the short chain is enough there.
-fn events<'e>(figure: &Figure, explanation: &'e Explanation) -> &'e [ChainEvent] {
-    lines_after_rows(explanation, if figure.explains_failure { &explanation.short_chain } else { &explanation.chain })
 }

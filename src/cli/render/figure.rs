@@ -5,14 +5,18 @@ use std::collections::BTreeSet;
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::{ColumnInfo, EnvelopeInfo, Frame, ProtocolLabel, Setup, StoryLine, list_of};
 use consensus_lab_engine::lab::card::{CardSource, TableCard, table_card};
+use consensus_lab_engine::lab::failure_step::StepsKind;
 use consensus_lab_engine::lab::{Caption, Explanation, Lab, Limits, Moment, Progress, Unit, WrittenTable};
-use consensus_lab_engine::scenario::provenance::counted_steps;
-use consensus_lab_engine::scenario::{Diagnostic, Measured, Remarks, Scenario, Violated, measure_fully};
+use consensus_lab_engine::scenario::provenance::{counted_steps, is_found};
+use consensus_lab_engine::scenario::{
+    Diagnostic, Measured, Remarks, Scenario, Violated, measure_fully, restore_failure,
+};
 use serde::Serialize;
 
-use super::super::explanation::{frame_label, start_frame, with_step};
+use super::super::explanation::{frame_label, rows, start_frame, with_step};
 use super::super::report::to_json;
-use super::{Context, FigureOptions, View};
+use super::recorded::TraceLook;
+use super::{Context, FigureOptions, MOMENTS_MAX, View};
 
 /// The version of the JSON format. Adding a field keeps it; changing or removing one increments it.
 const JSON_VERSION: u32 = 1;
@@ -22,6 +26,8 @@ const FRAMES_MAX: usize = 1_000_000;
 const MESSAGES_MAX: usize = 200;
 /// How many messages a `show` line looks back, as on the page.
 const SHOWN_MESSAGES_MAX: usize = 1_000;
+/// How many tables lead up to the violation of a liveness property of the user's own code.
+const LIVENESS_TABLES_MAX: usize = 11;
 /// The number of frames in a space-time diagram, as on the page.
 pub const STORY_LINES_MAX: usize = 40;
 
@@ -56,7 +62,9 @@ pub struct Figure {
     /// The script's own tables, if they are the moments.
     pub written: Vec<WrittenTable>,
     /// The frame after which steps are counted.
-    start_frame: usize,
+    pub start_frame: usize,
+    /// `None` for a scenario.
+    pub trace: Option<TraceLook>,
 }
 
 /// The data for one moment of a run.
@@ -94,12 +102,19 @@ impl Capture {
         })
     }
 
-    /// As in the page, a moment is compared with the one before it, and the first with the previous key frame.
-    fn of_frames(lab: &mut dyn Lab, frames: BTreeSet<usize>, start: Option<usize>) -> Result<Vec<Self>, FigureError> {
+    /// As in the page, a moment is compared with the one before it, and the first with the frame `before`, or else with the
+    /// previous key frame.
+    pub fn of_frames(
+        lab: &mut dyn Lab,
+        before: Option<usize>,
+        frames: BTreeSet<usize>,
+        start: Option<usize>,
+    ) -> Result<Vec<Self>, FigureError> {
         let mut captures: Vec<Self> = Vec::new();
         for frame in frames {
             lab.seek(frame, None)?;
-            let since = captures.last().map_or_else(|| lab.neighbour(-1, Unit::Key), |before| before.frame.frame);
+            let since =
+                captures.last().map(|last| last.frame.frame).or(before).unwrap_or_else(|| lab.neighbour(-1, Unit::Key));
             let explainer = lab.explainer(frame).filter(|explainer| explainer.summary().frame == frame);
             let explanation = explainer.and_then(|mut explainer| explainer.advance(usize::MAX));
             let card = table_card(lab, CardSource::Frame { since, frame }, &[], start);
@@ -130,9 +145,13 @@ impl Capture {
     /// The tables of the latest failure up to `frame`, or else of the main one.
     fn of_failure(lab: &mut dyn Lab, frame: usize, start: Option<usize>) -> Result<Vec<Self>, FigureError> {
         let Some(explanation) = lab.explainer(frame).and_then(|mut explainer| explainer.advance(usize::MAX)) else {
-            let message = "Nothing fails in this run, so the view “over-time” needs its moments, such as 3,7,9.";
+            let message =
+                "Nothing fails in this run, so the view “over-time” needs its moments in “at”, such as 2s,5s,end.";
             return Err(FigureError::Mismatch(message.to_owned()));
         };
+        if !rows::shown(&explanation).is_empty() {
+            return Self::of_steps(lab, &explanation, start);
+        }
         let mut captures = Vec::new();
         for (index, table) in explanation.tables.iter().enumerate() {
             let card = table_card(lab, CardSource::Explained(&explanation, index), &[], start);
@@ -145,6 +164,22 @@ impl Capture {
             capture.explanation = (table.frame == explanation.frame).then(|| explanation.clone());
             captures.push(capture);
         }
+        Ok(captures)
+    }
+
+    /// A failure of the user's own code has the cards of its steps, as on the page, but not the debugger's list of them. A
+    /// liveness property fails long after those, so the run's own tables show what has changed meanwhile.
+    fn of_steps(lab: &mut dyn Lab, explanation: &Explanation, start: Option<usize>) -> Result<Vec<Self>, FigureError> {
+        let is_liveness = explanation.steps_kind == StepsKind::Liveness;
+        let mut frames = if is_liveness { lab.tables() } else { explanation.steps.iter().map(|it| it.frame).collect() };
+        frames.retain(|frame| *frame < explanation.frame);
+        let omitted = frames.len().saturating_sub(if is_liveness { LIVENESS_TABLES_MAX } else { MOMENTS_MAX - 1 });
+        let before = is_liveness.then(|| frames[..omitted].last().copied().unwrap_or(0));
+        let mut captures = Self::of_frames(lab, before, frames.drain(omitted..).collect(), start)?;
+        let since = captures.last().map_or(explanation.frame.saturating_sub(1), |capture| capture.frame.frame);
+        let card = table_card(lab, CardSource::Failure { since, explanation }, &[], start);
+        captures
+            .push(Self { explanation: Some(explanation.clone()), ..Self::at(lab, since, explanation.frame, card)? });
         Ok(captures)
     }
 }
@@ -175,6 +210,9 @@ impl Figure {
         if scenario.expectations.is_empty() && scenario.verdict.is_none() {
             // Such a script claims nothing, and its figure names any violation.
             "ran to completion".clone_into(&mut measured.message);
+        } else if !measured.is_as_declared && measured.given.status == "broken" && is_found(&restore_failure(text)) {
+            // A failure that `test` has saved expects its property to hold, so that it passes once the code is fixed.
+            "✗ the saved failure happens".clone_into(&mut measured.message);
         } else if !measured.is_as_declared {
             return Err(FigureError::Mismatch(mismatch_in_file(&measured, offset)));
         }
@@ -195,7 +233,7 @@ impl Figure {
                 .map(|index| Capture::of_written(&mut *lab, &written, index, start))
                 .collect::<Result<_, _>>()?,
             Some(frame) if explains_failure => Capture::of_failure(&mut *lab, *frame, start)?,
-            _ => Capture::of_frames(&mut *lab, frames, start)?,
+            _ => Capture::of_frames(&mut *lab, None, frames, start)?,
         };
         for explanation in moments.iter_mut().filter_map(|moment| moment.explanation.as_mut()) {
             explanation.start_frame = start_frame;
@@ -216,12 +254,14 @@ impl Figure {
             explains_failure,
             written,
             start_frame,
+            trace: None,
         })
     }
 
     /// The view of the element that replaces it.
     pub fn view(&self, options: &FigureOptions) -> View {
-        if options.view.is_none() && !self.written.is_empty() { View::OverTime } else { options.view() }
+        let has_own_tables = !self.written.is_empty() || self.trace.is_some();
+        if options.view.is_none() && has_own_tables { View::OverTime } else { options.view() }
     }
 
     /// Serializes the figure as JSON, without a trailing newline.
@@ -242,6 +282,9 @@ impl Figure {
 
     /// The frame number and time of a moment, formatted as on the page.
     pub fn place(&self, frame: &Frame) -> String {
+        if self.trace.is_some_and(|trace| !trace.has_times) {
+            return format!("frame {} of {}", frame.frame, self.frames);
+        }
         if self.start_frame > 0 {
             return frame_label(frame.frame, self.start_frame);
         }
@@ -288,7 +331,7 @@ fn exceptions(violated: &[Violated]) -> String {
 }
 
 /// Resolves a moment to a frame number.
-fn frame_of(lab: &mut dyn Lab, moment: &Moment, end_ms: u64) -> Result<usize, FigureError> {
+pub fn frame_of(lab: &mut dyn Lab, moment: &Moment, end_ms: u64) -> Result<usize, FigureError> {
     let status = lab.status();
     let mismatch = |message: String| Err(FigureError::Mismatch(message));
     match *moment {

@@ -1,6 +1,6 @@
 //! `render` turns moments of a scenario into a figure in HTML, Markdown, SVG or JSON; `mdbook` does so for a book.
 //!
-//! The input is a script, or a Markdown document with embedded scripts. A run that does not end as declared is an
+//! The input is a script, frames or a trace, or a Markdown document with embedded scripts. A run that does not end as declared is an
 //! error, so a published figure always agrees with the simulator.
 
 mod block_tables;
@@ -10,6 +10,7 @@ mod document;
 mod figure;
 mod mdbook;
 mod plugin;
+mod recorded;
 mod source_maps;
 mod stream;
 pub(crate) mod switched;
@@ -20,6 +21,7 @@ use std::path::{Path, PathBuf};
 use clap::ValueEnum;
 use consensus_lab_engine::lab::Moment;
 use consensus_lab_engine::scenario::Diagnostic;
+use consensus_lab_trace::FileKind;
 
 use super::files::{as_script, composed, read_document, read_text, refused};
 use super::output_file::OutputFile;
@@ -68,7 +70,7 @@ const CONTROLS: [&str; 3] = ["mini", "full", "none"];
 // The options of a figure, given on the command line or after the fence of a block.
 #[derive(Clone, Debug, clap::Args)]
 struct FigureOptions {
-    /// A frame (37), a time (4s), opening, first-failure or end; of several (3,7,9) each is compared with the previous [default: the script's tables, or opening; with --rules, end]
+    /// A frame (37), a time (4s), opening, first-failure or end; of several (3,7,9) each is compared with the previous [default: the tables of the script, the frames or the trace, or opening; with --rules, end]
     // The full path makes clap parse the list as one value.
     #[arg(long = "at", visible_alias = "frames", value_parser = moments)]
     moments: Option<std::vec::Vec<Moment>>,
@@ -198,6 +200,9 @@ fn draw(
         return Err(Diagnostic::plain(message).into());
     }
     let script = &composed(&script.replace("\r\n", "\n"));
+    if is_recorded(script) {
+        return written(&recorded::figure(script, options)?, options, prose, "");
+    }
     let switched =
         options.rules.as_deref().map(|rules| switched::script(cx, script, rules, options.seed)).transpose()?;
     let failures = plugins.failure_count();
@@ -207,25 +212,33 @@ fn draw(
         return Err(Diagnostic::plain("The plug-in fails in this run.").into());
     }
     let figure = figure?;
-    claim::check(prose, &figure)?;
-    match options.form {
-        Format::Html => {
-            let plugin =
-                cx.plugin_file(figure.setup.protocol.key).map(|file| plugin::data_url(plugins, file)).transpose()?;
-            Ok(document::html(&figure, options, &plugin.unwrap_or_default()))
-        }
-        Format::Markdown => Ok(document::markdown(&figure, options)),
-        Format::Svg => Ok(document::svg(&figure, options)),
-        Format::Json => Ok(format!("{}\n", figure.json())),
-    }
+    let file = cx.plugin_file(figure.setup.protocol.key).filter(|_| options.form == Format::Html);
+    let plugin = file.map(|file| plugin::data_url(plugins, file)).transpose()?;
+    written(&figure, options, prose, &plugin.unwrap_or_default())
 }
 
-/// Print moments of a scenario as a figure for documents
+/// Whether a text is frames or a trace.
+fn is_recorded(text: &str) -> bool {
+    FileKind::of(text).opens_as_trace()
+}
+
+/// `plugin` is a URL, or empty.
+fn written(figure: &Figure, options: &FigureOptions, prose: &str, plugin: &str) -> Result<String, FigureError> {
+    claim::check(prose, figure)?;
+    Ok(match options.form {
+        Format::Html => document::html(figure, options, plugin),
+        Format::Markdown => document::markdown(figure, options),
+        Format::Svg => document::svg(figure, options),
+        Format::Json => format!("{}\n", figure.json()),
+    })
+}
+
+/// Print the tables of a scenario, of your program's frames or of a trace as a figure for documents
 ///
 /// Fails if the run does not end as it declares.
 #[derive(clap::Args)]
 pub struct Render {
-    /// A scenario, or with --blocks a Markdown file; - is the standard input
+    /// A scenario, frames or a trace, or with --blocks a Markdown file; - is the standard input
     #[arg(value_name = "FILE")]
     path: PathBuf,
     #[command(flatten)]
@@ -258,7 +271,9 @@ impl Render {
             let document = blocks::Document { name: &name, text: &text, folder, marker: None };
             blocks::render_blocks(&mut Protocols::new(cx, plugins), &document, &self.options).into_text()
         } else {
-            as_script(&text).map_err(|error| refused(&self.path, &error))?;
+            if !is_recorded(&text) {
+                as_script(&text).map_err(|error| refused(&self.path, &error))?;
+            }
             let drawn = draw(cx, plugins, &text, 0, &self.options, "");
             let checked = check_script(cx, &text, self.options.seed, |warning| print_warning(&name, 0, warning));
             checked.and(drawn).map_err(|error| vec![(0, error)])
@@ -299,6 +314,9 @@ impl Render {
 /// Passes on the warnings about a script, and fails at the first line that cannot mean what it says. That may play the
 /// script, so it comes after [`draw`], which has to be the first to see a plug-in fail.
 fn check_script(cx: &Context, script: &str, seed: u64, warn: impl FnMut(Diagnostic)) -> Result<(), FigureError> {
+    if is_recorded(script) {
+        return Ok(());
+    }
     let findings = cx.findings(&composed(script), seed).into_iter();
     let (warnings, errors): (Vec<_>, Vec<_>) = findings.partition(|finding| finding.is_warning);
     warnings.into_iter().for_each(warn);

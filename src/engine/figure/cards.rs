@@ -12,7 +12,7 @@ use super::table::Table;
 use super::text::Font;
 use super::words::sentences;
 use super::{cluster, escape_html, escape_markdown};
-use crate::lab::card::{CardNode, TableCard};
+use crate::lab::card::{BadgeKind, CardNode, TableCard};
 
 /// Between the cards, and around them.
 const GAP: f64 = 12.0;
@@ -138,7 +138,8 @@ impl<'c> Cards<'c> {
         for (index, (card, grid)) in self.cards.iter().zip(&grids).enumerate() {
             let mut sheet = self.sheet(index, grid, &cast, width);
             sheet.rule();
-            let failed = if card.rows.iter().any(|node| card.is_failed(node)) { " failed" } else { "" };
+            let is_red = card.badge.as_ref().is_some_and(|badge| badge.kind == BadgeKind::Violation);
+            let failed = if is_red || card.rows.iter().any(|node| card.is_failed(node)) { " failed" } else { "" };
             let _ = write!(
                 out,
                 "<div class=\"lab-card{failed}\" style=\"{CARD_STYLE};max-width:{most}px\">\

@@ -20,6 +20,7 @@ mod messages;
 mod moment;
 mod query;
 mod query_syntax;
+mod recorded;
 mod remote_calls;
 mod requests;
 pub mod saved;
@@ -32,8 +33,6 @@ pub mod stored;
 mod table_lint;
 mod tables;
 mod task;
-mod trace_lab;
-mod trace_search;
 pub mod transcript;
 mod when;
 pub mod words;
@@ -117,6 +116,11 @@ pub trait Lab {
 
     /// Whether the protocol claims to tolerate the faults of this word of a `chaos` line.
     fn tolerates(&self, _word: &str) -> bool {
+        true
+    }
+
+    /// Whether its times mean anything. Most traces have only steps, each of which plays for a second.
+    fn has_times(&self) -> bool {
         true
     }
 
@@ -382,6 +386,14 @@ pub trait Lab {
         Err(Diagnostic::plain(READ_ONLY))
     }
 
+    /// Adds to a run that was opened from a program's own frames. The current frame is unchanged.
+    ///
+    /// # Errors
+    /// It is another kind of run, or the text has an invalid frame.
+    fn add_frames(&mut self, _text: &str) -> Result<(), Diagnostic> {
+        Err(Diagnostic::plain("Frames can be added only to frames, and this run plays a script."))
+    }
+
     /// The number of events that the last `run` processed.
     fn taken(&self) -> usize {
         0
@@ -475,7 +487,7 @@ pub fn open_with(
 /// # Errors
 /// The text is not a trace in a supported format.
 pub fn open_trace(trace: &str) -> Result<Box<dyn Lab>, Diagnostic> {
-    trace_lab::open(trace)
+    recorded::open(trace)
 }
 
 /// As [`open_with`], for a script only. It links no trace reader.

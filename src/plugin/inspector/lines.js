@@ -7,7 +7,8 @@
 //   keyed {column, show} the text of a cell with the keys of its nested objects; null if it has none
 
 // biome-ignore lint/complexity/noExcessiveLinesPerFunction: it is the scope that hides these names from the author
-globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze, handlerOf, linesOf, columns }) => {
+globalThis.extendPrelude = (prelude) => {
+  const { respond, stringify, Context, compound, deepFreeze, handlerOf, linesOf, columns, eventLoop } = prelude;
   const { entries, keys, fromEntries } = Object;
   /** The bytes of state that one step, and all steps, may compare. A probe counts as at least `PROBE_BYTES`. */
   const STEP_BYTES_MAX = 8_000_000;
@@ -61,7 +62,8 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   function dataOf(value, outer = []) {
     if (typeof value === 'bigint') return String(value);
     if (!isObject(value)) return typeof value === 'function' ? undefined : value;
-    if (outer.includes(value) || value instanceof Context) return undefined;
+    if (outer.includes(value) || value instanceof Context || eventLoop.isTimer(value)) return undefined;
+    if (value instanceof Date) return value.toJSON();
     const path = [...outer, value];
     if (Array.isArray(value) || value instanceof Set || ArrayBuffer.isView(value)) {
       return Array.from(value, (item) => dataOf(item, path));
@@ -281,7 +283,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
     const method = Context.prototype[name];
     Context.prototype[name] = function (...args) {
       unprobed(() => method.apply(this, args));
-      if (!markWrites()) return;
+      if (eventLoop.isOwnEffect(args[0]) || !markWrites()) return;
       const line = markCallers();
       step.marks.push({ line, ...unprobed(() => markOf(...args)) });
     };
@@ -327,8 +329,8 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   /** The plug-in as the prelude gets it. The author's own object stays as it is. */
   function tracedPlugin() {
     const traced = {
-      init(ctx, disk) {
-        const call = () => plugin.init(ctx, disk);
+      init(ctx, disk, seed) {
+        const call = () => plugin.init(ctx, disk, seed);
         return step ? handle('init', handlerMark(plugin.init, diskText(disk)), undefined, call) : call();
       },
     };
@@ -395,8 +397,8 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
       return stringify(textOf(event.state[field], field).toWellFormed());
     }
     if (!module?.default) return respond(text, module);
-    plugin = module.default;
-    deepFreeze(plugin);
+    deepFreeze(module.default);
+    plugin = eventLoop.around(module.default);
     return respond(text, { default: tracedPlugin() });
   };
 };

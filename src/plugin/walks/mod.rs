@@ -231,7 +231,7 @@ impl ScriptWalker {
         let is_own = |id: &&&str| **id != PLUGIN_RUNS && Some(**id) != linearizable;
         let is_checked = linearizable.is_some_and(|id| cluster.properties.contains(&id));
         format!(
-            r#"{{{ctx},"nodes":{},"requests":{},"freshValue":"{FRESH_VALUE}","invariants":{},"model":{},"isOrdered":{},"lostDisksMax":{},"nowMs":{},"progress":{}}}"#,
+            r#"{{{ctx},"nodes":{},"requests":{},"freshValue":"{FRESH_VALUE}","invariants":{},"model":{},"isOrdered":{},"lostDisksMax":{},"nowMs":{},"hasClock":{},"seed":"{}","progress":{}}}"#,
             joined(ARRAY, cluster.nodes.iter().map(node)),
             joined(ARRAY, cluster.requests.iter().map(request)),
             joined(ARRAY, cluster.properties.iter().filter(is_own).map(|id| quoted(id))),
@@ -239,6 +239,8 @@ impl ScriptWalker {
             description.model.has_ordered_links,
             description.model.lost_disks_max,
             cluster.now_ms,
+            description.model.has_local_clock,
+            cluster.seed,
             json(&cluster.progress),
         )
     }

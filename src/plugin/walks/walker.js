@@ -27,6 +27,7 @@ import { WalkEnd, World } from './world.js';
  * @property {(value: unknown) => string} stringify
  * @property {(state: any) => any} view
  * @property {(entry: any) => Function} handlerOf
+ * @property {() => any} plugin
  * @property {() => Map<string, any>} properties
  * @property {() => [string, any][]} columns
  * @property {(id: string, column: any, state: any, disk: object, ctx: any) => import('./effects.js').Cell} cell
@@ -302,19 +303,14 @@ function extendPrelude(prelude) {
   // `view` leaves out a context that a node has kept.
   Object.setPrototypeOf(WalkContext.prototype, prelude.Context.prototype);
   for (const name of Object.keys(console)) if (name !== 'assert') Reflect.set(console, name, () => {});
-  /** @type {unknown} */
-  let plugin;
   /** @type {any} */
   let walker;
   return (/** @type {string} */ text, /** @type {any} */ module) => {
-    if (text.startsWith('{')) {
-      plugin = module?.default;
-      return prelude.respond(text, module);
-    }
+    if (text.startsWith('{')) return prelude.respond(text, module);
     const [verb] = text.split(' ', 1);
     const request = JSON.parse(text.slice(verb.length) || 'null');
     if (verb !== 'begin') return prelude.stringify(walker[verb](request));
-    walker = new Walker(plugin, prelude, request);
+    walker = new Walker(prelude.plugin(), prelude, request);
     return '{}';
   };
 }

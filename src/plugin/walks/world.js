@@ -22,6 +22,8 @@ import { WalkContext } from './context.js';
  * @property {boolean} isOrdered
  * @property {number} lostDisksMax
  * @property {number} nowMs
+ * @property {boolean} hasClock
+ * @property {string} seed
  * @property {import('./progress.js').Progress | null} progress
  */
 
@@ -268,7 +270,7 @@ export class World {
   /** Starts a fresh cluster. */
   start() {
     const { checksEachStep } = this;
-    const hasClock = this.plugin.timing?.clock;
+    const { hasClock } = this.cluster;
     this.checksEachStep = false;
     this.isPastWalk = false;
     this.messages = [];
@@ -360,7 +362,7 @@ export class World {
 
   /** @param {number} ms - since the walk's end */
   setClocks(ms) {
-    if (this.plugin.timing?.clock) for (const node of this.nodes) node.ctx.now = this.cluster.nowMs + ms;
+    if (this.cluster.hasClock) for (const node of this.nodes) node.ctx.now = this.cluster.nowMs + ms;
   }
 
   /** Whether these liveness properties hold, while all running nodes reach each other. @param {string[]} ids */
@@ -458,7 +460,7 @@ export class World {
     node.timers = [];
     node.owed = 0;
     node.observed = '';
-    node.state = this.plugin.init(node.ctx, disk);
+    node.state = this.plugin.init(node.ctx, disk, this.cluster.seed);
     this.finish(node, true);
   }
 

@@ -26,7 +26,7 @@ impl<P: Model> World<P> {
     /// What is added to a duration that was rounded down for a clock's rate. A node that can read its clock must not
     /// see a timer fire before its time.
     fn rounding_ms(&self) -> u64 {
-        self.system_model().has_local_clock.into()
+        self.system_model().rounds_timers_up.into()
     }
 
     pub(super) fn cancel_timer(&mut self, node: NodeId, timer: &P::Timer) {

@@ -107,7 +107,7 @@ fn itf_errors_have_positions() {
     assert!(error(r#"{"x": null}"#).contains("“null” is not a valid value"));
     assert!(error("").contains("The trace has no states."));
     assert!(error("1").contains("A state is an object"));
-    assert!(read("{\n}").is_err_and(|error| error.message.contains("-dumpTrace json")));
+    assert!(read("{\n\"port\": 80}").is_err_and(|error| error.message.contains("-dumpTrace json")));
     assert!(read(r#"{"states": []}"#).is_err_and(|error| error.message.contains("no field “vars”")));
 }
 

@@ -55,6 +55,7 @@ impl Run {
         let setup = shown(&self.lab.setup());
         set_field(&setup, "appearance", shown(&self.lab.appearance()));
         set_field(&setup, "columns", shown(&self.cards.columns()));
+        set_field(&setup, "hasTimes", self.lab.has_times().into());
         set_field(&setup, "roles", shown(&self.lab.roles()));
         set_field(&setup, "toleratedFaults", shown(&tolerated));
         set_field(&setup, "requirements", shown(&self.lab.requirements()));
@@ -119,6 +120,11 @@ impl Run {
             "unwatch" => lab.watch(None).map_err(refusal)?,
             "rename" => lab.rename(given.index("branch").unwrap_or(0), &text).map_err(refusal)?,
             "record" => lab.record(&text).map_err(refusal)?,
+            "add-frames" => {
+                lab.add_frames(&composed(&text)).map_err(refusal)?;
+                // They may have brought new columns.
+                self.cards = CardBuilder::new(lab);
+            }
             "notice" => lab.notice(&text),
             "run-ahead" => lab.run_ahead(),
             "spare-workers" => lab.spare_workers(),

@@ -81,7 +81,10 @@ eachBrowser.main('a figure gets its controls without the engine, and nothing mov
 
 eachBrowser('a scroll that stalls on its way keeps the card that was pressed', async (scene) => {
   const page = await openFigure(scene, STYLED + dayFigure());
-  await page.$eval('.lab-cards', (strip) => void Object.defineProperty(strip, 'scrollLeft', { get: () => 9, set() {} }));
+  await page.$eval(
+    '.lab-cards',
+    (strip) => void Object.defineProperty(strip, 'scrollLeft', { get: () => 9, set() {} }),
+  );
   await pressInFigure(page, '.pin:nth-of-type(4)');
   await page.$eval('.lab-cards', (strip) => void strip.dispatchEvent(new Event('scroll')));
   await poll(() => selectedIn(page)).equal('4');

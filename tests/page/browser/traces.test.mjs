@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { toEmbed } from '../../../www/lab/text/tables.js';
 import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drop, openTools, textOf, textsOf, until, untilToast } from '../../support/browser/lab.mjs';
+import { ask, drop, oneTable, openTools, textOf, textsOf, until, untilToast } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -24,6 +24,8 @@ eachBrowser.short('a trace that is dropped on the page is a run that nobody can 
     await element.pause();
     await element.seek(1);
   });
+  await poll(() => textOf(page, '.moment[aria-current] table')).match(/world.*free.*held/, 'it has cards');
+  await oneTable(page);
   await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
   await poll(() => textOf(page, '.pane-state table')).match(/world.*free.*held/, 'old and new values are shown');
   for (const id of ['nodes-tool', 'seed-tool', 'protocol-tool'])
@@ -55,6 +57,8 @@ eachBrowser('Raft’s invariants are checked on a log of etcd’s raft', async (
     await element.seek({ marker: 'failure' });
   });
   await until(page, (element) => element.hasAttribute('failed'));
+  await poll(() => textOf(page, '.moment.is-failing[aria-current]')).match(/Two leaders in term 2/);
+  await oneTable(page);
   await poll(() => textOf(page, '.story')).match(/Two leaders in term 2: 1 at line \d+, and 3 at line 20\./);
   await poll(async () => [...new Set(await textsOf(page, '.pane-state .role'))].sort()).deepEqual([
     'follower',
@@ -94,6 +98,7 @@ eachBrowser('an untitled trace has its file’s name, steps for times, and no ve
   assert.deepEqual(titles, ['dropped.txt', 'second.json', 'third.json']);
   await poll(() => textOf(page, '.title')).equal('dropped.txt');
   await poll(() => textOf(page, '.notices')).match(/repeats from state 0.*whether it is a counterexample/);
+  await oneTable(page);
   await ask(page, (element) => element.seek(2));
   await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
   await poll(() => textOf(page, '.story')).match(/^Since step 1/);

@@ -13,6 +13,7 @@ test('only the cards in view and their neighbours are built, however many tables
   assert.deepEqual(cardsInView({ left: 4000, width: 390, pitch: 400 }, 100_000), [9, 10, 11]);
   assert.deepEqual(cardsInView({ left: 0, width: 1200, pitch: 400 }, 2), [0, 1]);
   assert.deepEqual(cardsInView({ left: 0, width: 1200, pitch: 400 }, 0), []);
+  assert.deepEqual(cardsInView({ left: 8000, width: 1200, pitch: 400 }, 5), [4]);
 });
 
 test('Back and Forward go from table to table, also from a frame between two', () => {

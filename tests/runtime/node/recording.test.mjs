@@ -228,6 +228,26 @@ test('a plug-in’s long answer replays, and so does its exception', async (t) =
   assert.match(lab.pluginFailure().message, /votes/);
 });
 
+test('a class with its own timers and random numbers runs on workers, and the simulator follows it', async (t) => {
+  const js = `export default { name: 'ticks', state: 'memory',
+    init(ctx) {
+      const s = { heard: 0, last: 0 };
+      setInterval(() => ctx.broadcast('Tick', { at: Date.now() + Math.random() }), 20 + 20 * Math.random());
+      return s;
+    },
+    on: { Tick(ctx, s, { at }) { Object.assign(s, { heard: s.heard + 1, last: at }); } },
+  };`;
+  const cluster = await startCluster({ protocol: { js }, members: ['a', 'b'], record: true });
+  t.after(() => cluster.stop());
+  const hasHeard = async () => Number((await cluster.cells('b')).heard.text) >= 3;
+  await eventually(hasHeard);
+  await cluster.crash('b');
+  await cluster.restart('b');
+  await eventually(hasHeard);
+  await cluster.stop();
+  assertFollowed(await replayed(cluster.recording(), { js }));
+});
+
 const NEEDS_SIGNALS = { skip: process.platform === 'win32' && 'Windows cannot stop a process by a signal' };
 
 test('a stall of the machine gets a table, and violates no deadline', NEEDS_SIGNALS, async (t) => {

@@ -2,6 +2,7 @@
  * The handlers of the commands that views, keys and the page send, grouped by what they act on.
  */
 
+import { addFrames } from './actions/add-frames.js';
 import { addColumn, namedColumns, removeColumn } from './table/columns.js';
 import { loadDetails, loadPanes, loadTools, loadView, loadedDetails, loadedPanes, loadedTools } from './load-parts.js';
 import { hasTools, nameOf, showsTrace } from './scene.js';
@@ -38,10 +39,12 @@ export function createCommands(needs) {
     ...realTime({ host, signal, lab, exclusive, shown, playback, player, drawing, showError: needs.showError }),
     ...drawer({ root, lab, shown, layout, drawing }),
     ...offering({ lab, exclusive, shown, playback, player, actions }),
+    'add-frames': ({ text }) => addFrames({ host, lab, exclusive, shown, walk }, text),
     ...popups({ host, layout, menus, send }),
     ...tools({ root, signal, lab, exclusive, shown, layout, playback, walk, actions, drawing, send }),
   };
-  return async (command) => {
+  return async (given) => {
+    const command = typeof given !== 'string' && given.do === 'seek-target' ? seekTo(given.target) : given;
     // A guide chooses its columns without the user.
     shown.isUntouched &&= typeof command !== 'string' && command.do === 'guide-columns';
     if (typeof command === 'string') {
@@ -59,6 +62,17 @@ export function createCommands(needs) {
     if (shown.tab === 'over-time' && !shown.isExact && endsAtTable(command, wasPlaying))
       shown.snapFrom = await exclusive(() => lab.status().frame);
   };
+}
+
+/** @param {import('../view/commands.js').SeekTarget} target @returns {PageCommand} */
+function seekTo(target) {
+  if (typeof target === 'object') {
+    return target.marker === 'failure' ? { do: 'failure' } : { do: 'mark', by: target.marker === 'next' ? 1 : -1 };
+  }
+  const share = typeof target === 'string' ? /^([\d.]+)%$/.exec(target)?.[1] : undefined;
+  if (share !== undefined) return { do: 'seek-share', share: Number(share) / 100 };
+  const frame = Number(target);
+  return { do: 'seek', frame: Number.isFinite(frame) ? frame : 0 };
 }
 
 /**
@@ -116,14 +130,17 @@ function stepping({ lab, exclusive, shown, layout, playback, player, walk, menus
     now: toNow,
     // A selected table stays at its place on the screen. The live card stays selected, so that the cluster runs on.
     scroll: async ({ by }) => {
-      const { isAtLiveCard, hasLiveCard, canGoOn } = shown.series ?? {};
+      const { isAtLiveCard, hasLiveCard, canGoOn, offset = 0 } = shown.series ?? {};
       const inView = loadedPanes()?.scrollTables(layout.panes['over-time'], by);
       if (isAtLiveCard) return;
       const all = tables();
       if (inView && inView.first <= inView.last) {
         const current = all.findLastIndex((frame) => frame <= lab.status().frame);
-        return walk.seek(all[Math.max(inView.first, Math.min(inView.last, current + by))] ?? 0);
+        return walk.seek(all[Math.max(offset + inView.first, Math.min(offset + inView.last, current + by))] ?? 0);
       }
+      const beyond = by < 0 ? shown.strip.first - 1 : shown.strip.last + 1;
+      const isCutOff = !inView && (by < 0 ? offset > 0 : !shown.strip.isAtEnd);
+      if (isCutOff && all[beyond] !== undefined) return walk.seek(all[beyond]);
       if (by < 0 || !canGoOn) return;
       if (hasLiveCard) return toNow();
       await walk.seek(all.at(-1) ?? 0);

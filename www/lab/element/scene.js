@@ -129,7 +129,8 @@ export function isOffered({ setup }, tab) {
   if (tab === 'clients') return setup.requests.length > 0 || showsHistory({ setup });
   if (tab === 'relations') return setup.relations.length > 0;
   // A trace without messages has nothing for these views, and its rows may not be nodes.
-  if (/^(messages|picture|space-time)$/.test(tab) && showsTrace({ setup })) return setup.kinds.length > 0;
+  if (/^(messages|picture|space-time)$/.test(tab) && showsTrace({ setup }))
+    return setup.kinds.length > 0 || (tab === 'picture' && showsFrames({ setup }));
   return tab !== 'inside' || setup.sheets.length > 0;
 }
 
@@ -139,12 +140,17 @@ export function showsTrace({ setup }) {
 }
 
 /**
- * The time formatter of a run. A trace has no times: it plays one step per second and shows step numbers.
+ * The time formatter of a run. A trace without times plays one step per second, and shows step numbers.
  * @param {Pick<Lab, 'setup'>} lab
  * @returns {(timeMs: number) => string}
  */
 export function clockOf(lab) {
-  return showsTrace(lab) ? (timeMs) => `step ${grouped(Math.floor(timeMs / 1000))}` : clock;
+  return lab.setup.hasTimes ? clock : (timeMs) => `step ${grouped(Math.floor(timeMs / 1000))}`;
+}
+
+/** Whether the run is a program's own frames. @param {Pick<Lab, 'setup'>} lab */
+export function showsFrames({ setup }) {
+  return showsTrace({ setup }) && setup.protocol.key === 'frames';
 }
 
 /** Whether the run is an imported client history. @param {Pick<Lab, 'setup'>} lab */
@@ -185,7 +191,7 @@ export function hasTools({ controls, isToolWanted, failure, isExplained, series 
  * @param {Pick<Scene, 'lab' | 'model'>} scene
  */
 export function isTimeless({ lab, model: { status, nowMs, frame } }) {
-  if (showsTrace(lab)) return status.endMs === status.frames * 1000;
+  if (showsTrace(lab)) return !lab.setup.hasTimes;
   if (lab.realTime) return false;
   const hasStarted = status.frames > frame.rows.length;
   return hasStarted && nowMs === 0 && (lab.setup.endMs ?? 0) <= 1 && status.branches.every(({ endMs }) => endMs === 0);
@@ -193,7 +199,7 @@ export function isTimeless({ lab, model: { status, nowMs, frame } }) {
 
 /** Whether tables and violations are placed by their steps, as the lines of the chain are. @param {Scene} scene */
 export function isCounted(scene) {
-  return isTimeless(scene) || showsTrace(scene.lab) || scene.model.start > 0;
+  return isTimeless(scene) || scene.model.start > 0;
 }
 
 /** @type {MediaQueryList | undefined} */
@@ -235,7 +241,7 @@ export function frameOf({ model: { status, isToRun, start } }) {
 export function sinceOf({ lab, model: { frame, sinceMs, start } }) {
   if (sinceMs === null) return '';
   const step = `step ${grouped(stepOf(frame.since, start))}`;
-  return `since ${showsTrace(lab) ? step : `${clock(sinceMs)} (${step})`}`;
+  return `since ${lab.setup.hasTimes ? `${clock(sinceMs)} (${step})` : step}`;
 }
 
 /** @param {Status} status @param {number} id */

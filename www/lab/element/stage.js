@@ -83,7 +83,7 @@ export { loadStyle } from './style.js';
 export function createStage(host, root, given, opened, signal) {
   const options = { ...given, ...readLook(host), wanted: opened.wanted };
   const { lab, isFree } = opened;
-  const { shown, layout, playback, player, drawing, send, showError, link, address, cards } = assemble(
+  const { shown, layout, playback, player, drawing, send, showError, link, address, exclusive } = assemble(
     host,
     root,
     options,
@@ -150,7 +150,7 @@ export function createStage(host, root, given, opened, signal) {
       needPanes();
       drawing.request();
     },
-    cards,
+    cards: () => cardsOf({ exclusive, drawing, send, signal }),
     keptCards: () => keptCardsOf(lab, shown),
     shownView: () => viewOf(shown),
     isPlaying: playback.isPlaying,
@@ -235,7 +235,8 @@ function assemble(host, root, options, opened, signal) {
       refused = error;
       showError(error);
     }
-    if (!signal.aborted) await exclusive(drawing.draw).catch(showError);
+    if (isDrawnLater(command)) drawing.request();
+    else if (!signal.aborted) await exclusive(drawing.draw).catch(showError);
     if (comparison() !== compared) reflection.settle();
     return refused;
   }
@@ -258,9 +259,11 @@ function assemble(host, root, options, opened, signal) {
     playback.dispose();
     lab.dispose();
   });
-  const cards = () => cardsOf({ exclusive, drawing, send, signal });
-  return { shown, layout, playback, player, drawing, send, showError, link, address, cards };
+  return { shown, layout, playback, player, drawing, send, showError, link, address, exclusive };
 }
+
+/** A program may add many frames between two of the screen's. @param {Command} command */
+const isDrawnLater = (command) => typeof command !== 'string' && command.do === 'add-frames';
 
 /** @param {Needs<'exclusive' | 'drawing' | 'send' | 'signal'>} needs */
 async function cardsOf(needs) {

@@ -5,7 +5,7 @@
 import { restoredCards } from './cards/kept.js';
 import { TOOLS, VIEWS } from './layout.js';
 import { choiceFor, freshColumns, restoreComputed } from './table/columns.js';
-import { isOffered, showsHistory, showsTrace } from './scene.js';
+import { isOffered, showsFrames, showsHistory } from './scene.js';
 import { claimOf } from '../text/about.js';
 import { NODES_MAX } from '../../viewer/picture/cluster.js';
 
@@ -109,15 +109,16 @@ function columnState(lab, computed) {
 }
 
 /**
- * The view of an element that names none. With all controls that is the cards, except for a guide, which needs its large
- * picture, and for what cards have no room for: a crowd of nodes, and the many columns of a trace.
+ * The view of an element that names none. For frames, and with all controls, that is the cards, except for a guide, which
+ * needs its large picture, and for a crowd of nodes.
  * @param {Lab} lab
  * @param {Pick<import('./shell/settings.js').Look, 'controls' | 'hasGuide'>} look
  * @returns {import('../view/commands.js').Tab}
  */
 export function usualTab(lab, { controls, hasGuide }) {
   if (showsHistory(lab)) return 'clients';
-  const fitsCards = !hasGuide && !showsTrace(lab) && lab.setup.cast.length <= NODES_MAX;
+  if (showsFrames(lab)) return 'over-time';
+  const fitsCards = !hasGuide && lab.setup.cast.length <= NODES_MAX;
   return controls === 'full' && fitsCards ? 'over-time' : 'state';
 }
 

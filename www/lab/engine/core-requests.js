@@ -25,7 +25,7 @@
 /**
  * `compute` takes a condition on each line. The last five are about the workers: `Lab` in src/engine/lab/mod.rs describes
  * them.
- * @typedef {{do: 'compute' | 'watch' | 'record' | 'notice', text: string} | {do: 'unwatch'}
+ * @typedef {{do: 'compute' | 'watch' | 'record' | 'add-frames' | 'notice', text: string} | {do: 'unwatch'}
  *   | {do: 'rename', branch: number, text: string}
  *   | {do: 'answer', node: number, ticket: number, bytes: Uint8Array} | {do: 'fail', node: number, text: string}
  *   | {do: 'run-ahead' | 'spare-workers' | 'rest'}} Change

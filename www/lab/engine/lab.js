@@ -215,15 +215,31 @@ async function openWith(script, options) {
     writtenTables,
     ...explaining(core, setup, plugin?.tools),
     ...actions(drive, endMs),
-    compute(conditions) {
-      guarded(() => core.change({ do: 'compute', text: conditions.join('\n') }));
-      setup.columns = core.view({ of: 'columns' });
-    },
+    ...changesOfSetup(core, setup),
     rest: () => {
       bus.endSpare?.();
       return rest(drive);
     },
     dispose: () => dispose(drive),
+  };
+}
+
+/**
+ * @param {import('./drive.js').Core} core
+ * @param {import('./messages.js').Setup} setup
+ * @returns {Pick<Lab, 'compute' | 'addFrames'>}
+ */
+function changesOfSetup(core, setup) {
+  return {
+    compute(conditions) {
+      guarded(() => core.change({ do: 'compute', text: conditions.join('\n') }));
+      setup.columns = core.view({ of: 'columns' });
+    },
+    addFrames(text) {
+      guarded(() => core.change({ do: 'add-frames', text }));
+      const { columns, kinds, endMs, hasTimes, appearance } = core.setup();
+      Object.assign(setup, { columns, kinds, endMs, hasTimes, appearance });
+    },
   };
 }
 
@@ -328,7 +344,7 @@ async function createBus(
 /**
  * The read-only methods of a lab.
  * @param {Drive} drive
- * @returns {Omit<Lab, 'setup' | 'engine' | 'rest' | 'dispose' | 'compute' | 'parseMoment' | 'editScript' |
+ * @returns {Omit<Lab, 'setup' | 'engine' | 'rest' | 'dispose' | 'compute' | 'addFrames' | 'parseMoment' | 'editScript' |
  *   'parseScript' | 'parseAction' | 'writtenTables' | 'settingsOf' | 'warnings' |
  *   keyof ReturnType<typeof explaining> | keyof ReturnType<typeof actions>>}
  */

@@ -115,7 +115,7 @@
  * @typedef {Omit<import('./shapes.js').Setup, 'columns'> & {columns: Column[], protocols: ProtocolEntry[],
  *   core?: string | Plugin, appearance: import('./shapes.js').Appearance, parsed: import('./shapes.js').ParsedScript,
  *   cast: string[], roles: string[], toleratedFaults: string[], requirements: string[], explains: boolean,
- *   hasFixedMembers?: boolean, parts?: Part[]}} Setup
+ *   hasTimes: boolean, hasFixedMembers?: boolean, parts?: Part[]}} Setup
  * @typedef {{id: string, nodes: string[], refusedVerbs: string[]}} Part
  * @typedef {import('./shapes.js').ProtocolLabel & {transports: string[], live: string}} ProtocolEntry
  */
@@ -190,6 +190,7 @@
  *   of the shown branch, without blocking the page
  * @property {(frame: number) => Promise<Status>} strike - replays the run without the action that produced a frame,
  *   and switches to the new branch; another operation cancels it
+ * @property {(text: string) => void} addFrames - to a run that was opened from frames; invalid ones change nothing
  * @property {(branch: number, name: string) => Status} rename
  * @property {(a: number, b: number) => Promise<Difference>} compare - finds where two branches diverge
  * @property {() => Promise<string>} chain - a fingerprint of all frames of the current branch, as 16 hex digits;

@@ -52,7 +52,7 @@
  *   | {do: 'compare-at', at: number}
  *   | {do: 'compare-close'} | {do: 'try-it'}
  *   | {do: 'dismiss', notice?: number}
- *   | {do: 'redraw'}
+ *   | {do: 'redraw'} | {do: 'add-frames', text: string}
  *   | {do: 'source', draw: (scene: any) => void}
  *   | {do: 'show-replay', rows: import('../engine/shapes.js').Explanation | null}
  *   | {do: 'observe', onDraw: () => void, onTools: () => void}
@@ -61,7 +61,11 @@
  */
 
 /** An event that playback can pause on. @typedef {'leader' | 'commit' | 'failure'} Pause */
-/** A script line, or a UI command. @typedef {string | PageCommand} Command */
+/**
+ * A frame number, a percentage such as "50%", or a marker.
+ * @typedef {number | string | {marker: 'next' | 'prev' | 'failure'}} SeekTarget
+ */
+/** A script line, or a UI command. @typedef {string | PageCommand | {do: 'seek-target', target: SeekTarget}} Command */
 /** The callback through which a view sends commands. @typedef {(command: Command) => void} Send */
 /**
  * @typedef {'state' | 'over-time' | 'relations' | 'inside' | 'messages' | 'picture' | 'space-time' | 'clients' |

@@ -157,7 +157,7 @@ export function groupsOf(
           id: FILE,
           words: 'Open a file …',
           search:
-            'saved run download trace import itf quint apalache tla tlc etcd log script jepsen maelstrom knossos history edn',
+            'saved run download frames json trace import itf quint apalache tla tlc etcd log script jepsen maelstrom knossos history edn',
         },
       ],
     },

@@ -8,7 +8,7 @@ import { diagnosticOf, loadEngine, messageOf } from '../../lab/run/open.js';
 import { ownPlugin } from '../../lab/run/plugin-code.js';
 
 /** Larger files are rejected without being read. */
-const BYTES_MAX = 64 * 2 ** 20;
+const BYTES_MAX = 256 * 2 ** 20;
 /** More files would push the first ones out of the open runs. */
 const FILES_MAX = 8;
 
@@ -27,7 +27,7 @@ export function receiveFiles({ field, onFile, onPlugin, untilOpen, notify, showE
   /** @param {File} file */
   const open = async (file) => {
     if (file.size > BYTES_MAX)
-      throw new Error(`${file.name} is ${Math.ceil(file.size / 2 ** 20)} MB; the limit is 64 MB.`);
+      throw new Error(`${file.name} is ${Math.ceil(file.size / 2 ** 20)} MB; the limit is 256 MB.`);
     await (isPlugin(file) ? onPlugin(file) : onFile(await readText(file, file.name), file.name));
   };
   /** @param {File[]} files */

@@ -1,11 +1,13 @@
-/** Follows the script that `consensus-lab serve` was given, and shows it again after each save. */
+/** Follows the file that `consensus-lab serve` was given. A script is shown again after each save, and frames as they come. */
 
 import { readCoreQuery } from './core-query.js';
 import { OWN, hasWork, isHome } from './runs.js';
 import { errorIn } from '../editor/check-script.js';
 import { placeOf, returnTo } from '../editor/keep-place.js';
-import { showsTrace } from '../../lab/element/scene.js';
+import { showsFrames } from '../../lab/element/scene.js';
+import { isScript } from '../../lab/engine/script-text.js';
 import { readText } from '../../lab/engine/text-file.js';
+import { diagnosticOf, messageOf } from '../../lab/run/open.js';
 import { isSavedRun } from '../../lab/run/saved/record.js';
 
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'warn'> & {retract: (words: string) => void}} Page */
@@ -13,6 +15,8 @@ import { isSavedRun } from '../../lab/run/saved/record.js';
 /** Where that server has the user's files. */
 const OWN_FILES = '/own/';
 const POLL_MS = 400;
+/** A large file is read less often, so that reading takes at most this share of the time. */
+const BUSY_SHARE = 0.2;
 
 /** @param {Page} page */
 export async function followServedScript(page) {
@@ -21,22 +25,52 @@ export async function followServedScript(page) {
   const first = page.runs.shown();
   const lab = await first.element.ready.catch(() => null);
   let known = await read(src);
-  if ((lab && showsTrace(lab)) || isSavedRun(known ?? '')) return;
-  // A reload continues the tab's run, which may be older than the file.
-  if (lab && isTheFiles(first) && lab.setup.script !== known) known = null;
+  if (isSavedRun(known ?? '')) return;
+  // A file that could not be opened may only end in the middle of a line.
+  let previous = lab ? known : null;
+  // A reload continues the tab's run, which may be older than the file. And the file may have grown since it was opened.
+  if (!lab || (isTheFiles(first) && (lab.setup.script || lab.script()) !== known))
+    known = lab && showsFrames(lab) ? lab.script() : null;
   let warning = '';
-  for (;;) {
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    const text = document.hidden ? null : await read(src);
+  /** @type {string | null} */
+  let refused = null;
+  for (let pauseMs = POLL_MS; ;) {
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    const beganMs = performance.now();
+    const whole = document.hidden ? null : await read(src);
+    pauseMs = Math.max(POLL_MS, (performance.now() - beganMs) / BUSY_SHARE);
     // An editor may empty or remove the file for a moment while it saves.
-    if (!text || text === known) continue;
-    known = text;
-    const error = await errorIn(text);
+    if (!whole) continue;
+    // A program may be in the middle of a line.
+    const text = whole === previous || isScript(whole) ? whole : whole.slice(0, whole.lastIndexOf('\n') + 1);
+    previous = whole;
+    if (!text || text === refused || (text === known && !refused)) continue;
+    const error = await show(page, text, known);
     page.retract(warning);
-    warning = error ? `The saved script cannot be run. ${error.where}${error.message}` : '';
+    warning = error && `${isScript(text) ? 'The saved script cannot be run' : 'The file cannot be shown'}. ${error}`;
     if (error) page.warn(warning);
-    else replace(page, text);
+    else known = text;
+    refused = error ? text : null;
   }
+}
+
+/**
+ * Adds what is new to the frames that are shown, or else opens the text as a run.
+ * @param {Page} page @param {string} text @param {string | null} known - the text of the run that the file had last
+ * @returns {Promise<string>} the error, or empty
+ */
+async function show(page, text, known) {
+  const { element } = page.runs.shown();
+  const { lab } = element;
+  if (known && lab && showsFrames(lab) && text.startsWith(known) && lab.lastSeen().script === known) {
+    return element.addFrames(text.slice(known.length)).then(
+      () => '',
+      (error) => `Line ${diagnosticOf(error)?.line}: ${messageOf(error)}`,
+    );
+  }
+  const error = await errorIn(text);
+  if (!error) replace(page, text);
+  return error ? error.where + error.message : '';
 }
 
 /** @param {string} src @returns {Promise<string | null>} null if there is no file, or no server any more */

@@ -2,7 +2,7 @@
  * Collects what the *Share* menu's text files need from a lab. `text/exports.js` and `text/tables.js` have the formats.
  */
 
-import { showsTrace } from '../../lab/element/scene.js';
+import { showsFrames, showsTrace } from '../../lab/element/scene.js';
 import { nextTask } from '../../lab/engine/drive.js';
 import { toJsonLines, toMermaid, toShiViz } from '../../lab/text/exports.js';
 import { csvLine, toCsv } from '../../lab/text/tables.js';
@@ -37,20 +37,19 @@ export async function keyMomentsOf(lab) {
 }
 
 /**
- * A text for the table at each key moment. A trace has no times, and its first state is part of its data. With long logs
+ * A text for the table at each key moment. A trace may have no times, and its first state is part of its data. With long logs
  * the whole has hundreds of megabytes, so it is encoded in parts.
  * @param {Lab} lab
  * @param {(table: Parameters<typeof toJsonLines>[0][number]) => string} write
  */
 async function writeTables(lab, write) {
-  const isTrace = showsTrace(lab);
   const keys = marksOf(lab).slice(0, lab.status().keys);
-  const frames = [...(isTrace ? [0] : []), ...keys.map(({ frame }) => frame)];
+  const frames = [...(showsTrace(lab) && !showsFrames(lab) ? [0] : []), ...keys.map(({ frame }) => frame)];
   /** @type {Blob[]} */
   const parts = [];
   let text = '';
   await lab.mapFrames(frames, ({ frame, timeMs, sentence, rows }) => {
-    text += write({ frame, timeMs: isTrace ? null : timeMs, sentence, rows });
+    text += write({ frame, timeMs: lab.setup.hasTimes ? timeMs : null, sentence, rows });
     if (text.length < PART_CHARS) return;
     parts.push(new Blob([text]));
     text = '';

@@ -10,7 +10,7 @@ import { renderTable } from '../table/parts.js';
 import { renderRequestLine } from './request-line.js';
 
 /** @import { Message } from '../shapes.js' */
-/** @typedef {Pick<import('../table/table.js').TableData, 'card' | 'parts'> & {isInteractive: boolean}} LiveData */
+/** @typedef {Pick<import('../table/table.js').TableData, 'card' | 'parts'> & {isInteractive: boolean, hasRequestLine: boolean}} LiveData */
 /**
  * @typedef {object} Clock
  * @property {number} nowMs
@@ -52,7 +52,7 @@ export function renderLiveCard(host, data, clock, send) {
   if (isNew) {
     card.pictured = -1;
     renderTable(card.table, { ...data, caption: 'Now', isChanging: true }, send);
-    renderRequestLine(card.requests, data.card.requests);
+    if (data.hasRequestLine) renderRequestLine(card.requests, data.card.requests);
     drawWords(card);
   }
   move(card);
@@ -82,10 +82,10 @@ function drawWords({ container, caption, data }) {
   const { health, rows } = data.card;
   const names = rows.map(({ name }) => name);
   setAttribute(container, 'data-health', health?.status);
-  once(caption, `${health?.headline} ${health?.text}`, () => {
-    caption.replaceChildren();
-    if (health) caption.append(h('h3', {}, ...prose(health.headline, names)), h('p', {}, ...prose(health.text, names)));
-  });
+  const { headline, text } = health ?? data.card;
+  once(caption, `${headline} ${text}`, () =>
+    caption.replaceChildren(h('h3', {}, ...prose(headline, names)), h('p', {}, ...prose(text, names))),
+  );
 }
 
 /** Draws what depends on the time, and does so again for as long as the cluster runs in view. @param {Card} card */

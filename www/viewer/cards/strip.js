@@ -91,7 +91,8 @@ const strips = new WeakMap();
  * @param {number} total
  */
 export function cardsInView({ left, width, pitch }, total) {
-  const first = Math.max(0, Math.floor(left / pitch) - 1);
+  // A strip that has just become shorter may still be scrolled beyond its end.
+  const first = Math.max(0, Math.min(total, Math.floor(left / pitch)) - 1);
   const end = Math.min(total, Math.ceil((left + width) / pitch) + 1);
   return Array.from({ length: Math.max(0, end - first) }, (_, offset) => first + offset);
 }
@@ -259,7 +260,7 @@ function draw(strip) {
   strip.track.style.width = `calc(${tables.length} * var(--pitch) + 2 * var(--inset) - var(--space))`;
   strip.track.classList.toggle('has-pictures', hasPictures);
   strip.empty.hidden = tables.length > 0 || drawLiveCard !== null;
-  setText(strip.empty, strip.data.isWaiting ? 'Preparing the tables …' : 'Nothing has happened yet. Press Forward.');
+  setText(strip.empty, strip.data.isWaiting ? 'Waiting for tables …' : 'Nothing has happened yet. Press Forward.');
   measure(strip);
   if (strip.width === 0) return;
   // A scrollbar must not change the cards, and neither must an embed's explanation of a new failure.

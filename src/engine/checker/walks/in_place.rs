@@ -96,6 +96,7 @@ fn cluster_of(Start { point, config, is_ordered, .. }: &Start) -> Option<WalkClu
         requests,
         properties,
         now_ms: point.at_once_ms(),
+        seed: world.context(NodeId(0))?.clock.map_or(0, |(_, seed)| seed),
         progress: None,
     })
 }

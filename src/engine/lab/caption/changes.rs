@@ -3,7 +3,6 @@
 use super::super::frame::{contents, rows};
 use super::statement::{Change, Statement};
 use crate::erased::Erased;
-use crate::model::Presentation;
 use crate::timeline::Timeline;
 use crate::view::{Cell, ColumnInfo, Row};
 
@@ -12,13 +11,13 @@ const CHANGES_MAX: usize = 3;
 /// A longer value is not quoted: it reads better in the table.
 const VALUE_CHARS_MAX: usize = 24;
 
-/// How the table at `frame` differs from that at `since`. The timeline is left at `frame`.
-pub(super) fn between(timeline: &mut Timeline<Erased>, since: usize, frame: usize) -> Vec<Statement> {
+/// The table at `frame`, compared with that at `since`. The timeline is left at `frame`.
+pub(super) fn between(timeline: &mut Timeline<Erased>, since: usize, frame: usize) -> Vec<Row> {
     timeline.seek(since);
     let was = contents(timeline.world());
     timeline.seek(frame);
     let world = timeline.world();
-    in_rows(&rows(world, &contents(world), &was, &[], None), &Erased::info(world.rules()).columns)
+    rows(world, &contents(world), &was, &[], None)
 }
 
 /// Each change once, with all rows that share it.

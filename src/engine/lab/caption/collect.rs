@@ -1,5 +1,7 @@
 //! Turns the steps between two frames into items: all that a caption could mention.
 
+use consensus_lab_api::loaded::LOG_NOTE_KIND;
+
 use super::super::actions::{CONTENT_CHARS_MAX, Description, describe_action, describe_step, partition, request_text};
 use super::super::key_frames::FailedAssertion;
 use super::super::words::beginning;
@@ -444,7 +446,8 @@ impl Found {
             self.has_phrases |= declared.is_some();
             if described != Some(index) {
                 let phrase = phrase_of(note, node, state, world.roster()).for_caption();
-                self.has_phrases |= ![QUOTED, QUOTED_OF_NODE].contains(&phrase.template);
+                let is_quoted = [QUOTED, QUOTED_OF_NODE].contains(&phrase.template);
+                self.has_phrases |= !is_quoted && Erased::note_kind(note) != LOG_NOTE_KIND;
                 if importance == Importance::Trivial && !is_last && phrase.plain.is_empty() {
                     continue;
                 }

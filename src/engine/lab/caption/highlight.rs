@@ -25,11 +25,11 @@ pub struct Highlight {
 }
 
 impl Highlight {
-    pub(super) fn fault(name: &str) -> Self {
+    pub(crate) fn fault(name: &str) -> Self {
         Self { kind: "fault", text: format!("Fault: {name}"), took_ms: None, is_data_lost: false }
     }
 
-    pub(super) fn violation(text: &str) -> Self {
+    pub(crate) fn violation(text: &str) -> Self {
         Self { kind: "violation", text: text.to_owned(), took_ms: None, is_data_lost: false }
     }
 

@@ -3,7 +3,7 @@
 //! Facts come first and words last. `collect` turns steps into items, `headline` picks the main one, and `causes` follows
 //! it back through the messages and steps that led to it. The result is a list of [`statement`]s, which `english` writes
 //! down and `picture` finds the messages of. All other events are only listed. A trace has no notes, so `recorded` works
-//! from its sentences and cells. The work and the length are bounded regardless of the number of frames.
+//! from its sentences and cells, and `plain` describes the cells of code without notes. The work and the length are bounded regardless of the number of frames.
 
 mod causes;
 mod changes;
@@ -14,6 +14,7 @@ mod headline;
 mod highlight;
 mod outdated;
 mod picture;
+pub(crate) mod plain;
 mod recorded;
 mod sequence;
 mod silence;
@@ -21,6 +22,7 @@ pub mod statement;
 #[cfg(test)]
 mod tests;
 
+use consensus_lab_api::loaded::LOG_NOTE_KIND;
 use serde::Serialize;
 
 use self::collect::Found;
@@ -32,7 +34,7 @@ use crate::erased::{Erased, Memory, Value};
 use crate::model::{Model, Presentation};
 use crate::node::{Importance, NodeId, Roster};
 use crate::timeline::Timeline;
-use crate::view::{Arg, EnvelopeInfo, MessageStyle, Narration, Phrase, Tense, Voice, say};
+use crate::view::{Arg, EnvelopeInfo, MessageStyle, Narration, Phrase, Row, Tense, Voice, say};
 
 pub(crate) use collect::reply_phrase;
 pub(crate) use english::clock;
@@ -43,7 +45,7 @@ pub(crate) use sequence::sentences_of;
 /// The maximum number of steps to replay, counted from the end. Earlier steps contribute only their key frames.
 const STEPS_MAX: usize = 300;
 /// The last guards against a protocol's very long sentences. The number of clauses keeps other captions far below them.
-const HEADLINE_CHARS_MAX: usize = 140;
+pub(crate) const HEADLINE_CHARS_MAX: usize = 140;
 const TEXT_CHARS_MAX: usize = 600;
 /// Three lines of a card. The earliest causes of a longer text are only listed.
 const TEXT_CHARS_AIM: usize = 120;
@@ -84,7 +86,8 @@ pub struct Caption {
     pub messages: Vec<(EnvelopeInfo, MessageStyle)>,
     /// The events between the two frames, each with its time. It is empty if the caption mentions them all.
     pub events: Vec<String>,
-    /// What the headline and the text claim. It is empty for a recording, whose sentences are quoted.
+    /// What the headline and the text claim. It is empty for a recording, whose sentences are quoted, and where the
+    /// headline is a change of cells.
     #[serde(skip)]
     #[cfg_attr(feature = "typescript", ts(skip))]
     pub statements: Vec<Statement>,
@@ -102,7 +105,7 @@ impl Caption {
         lead_of(&self.statements)
     }
 
-    fn new(headline: &str, sentences: &[String], label: String, since_ms: f64, steps: usize) -> Self {
+    pub(crate) fn new(headline: &str, sentences: &[String], label: String, since_ms: f64, steps: usize) -> Self {
         let headline = beginning(headline.trim_end_matches('.'), HEADLINE_CHARS_MAX);
         Self {
             headline,
@@ -208,7 +211,13 @@ pub(crate) fn of_run(
                 && matches!(it.facts[0].source, Source::Note(_))
         });
     // Only a remark that is written for captions can be understood after other sentences.
-    if has_sequel || (!past.causes.is_empty() && item.phrase.plain.is_empty() && item.origin != Origin::Failure) {
+    let is_plugin = Erased::info(timeline.world().rules()).loaded.is_some();
+    // The remark of a plug-in's message is its raw fields.
+    let has_raw_remark = is_plugin && item.origin == Origin::Input;
+    if has_sequel
+        || has_raw_remark
+        || (!past.causes.is_empty() && item.phrase.plain.is_empty() && item.origin != Origin::Failure)
+    {
         lead.event.phrase.template = clause::without_remark(&lead.event.phrase);
     }
     let lost = picture::lost(&found, &lead);
@@ -217,14 +226,22 @@ pub(crate) fn of_run(
     if found.is_only_routine() {
         rest.push(Statement::OnlyRoutine);
     }
+    let mut changed = plain::Changes::default();
     if !found.has_phrases {
-        rest.append(&mut changes::between(timeline, since, frame));
+        let mut rows = changes::between(timeline, since, frame);
+        let columns = &Erased::info(timeline.world().rules()).columns;
+        if is_plugin {
+            rows.iter_mut().filter(|row| !row.status_was.is_empty()).for_each(without_changes);
+            changed = plain::changes(&rows, columns);
+        } else {
+            rest.append(&mut changes::in_rows(&rows, columns));
+        }
     }
     // A plug-in's notes are free text, which keeps its tense.
-    let tense = if Erased::info(timeline.world().rules()).loaded.is_some() { Tense::Present } else { Tense::Past };
+    let tense = if is_plugin { Tense::Present } else { Tense::Past };
     let mut writer = Writer { roster: timeline.world().roster(), tense, sentences: Vec::new() };
     let unreached: Vec<NodeId> = lost.iter().map(|(envelope, _)| envelope.to).collect();
-    let (statements, headline) = loop {
+    let (mut statements, mut headline) = loop {
         let events = past.causes.iter().chain([&lead.event]).chain(&companions);
         let mut statements: Vec<Statement> = events.cloned().map(Statement::Event).collect();
         statements.extend_from_slice(&past.absences);
@@ -247,9 +264,20 @@ pub(crate) fn of_run(
         statements.iter().any(|it| matches!(it, Statement::Event(event) if event.facts.contains(&item.fact)))
     };
     let has_more = found.items.iter().any(|item| item.importance >= Importance::Detail && !is_described(item));
-    let label = label_of(&english::phrase_of(&lead.event), &lead.event.subjects, writer.roster);
+    let mut label = label_of(&english::phrase_of(&lead.event), &lead.event.subjects, writer.roster);
+    let mut changes = changed.sentences.into_iter();
+    // What a step has changed says more than that it has had a message or a timer, or what it has logged.
+    if (item.origin == Origin::Input || item.note_kind == LOG_NOTE_KIND)
+        && let Some(change) = changes.next()
+    {
+        label = shorten(&change);
+        headline = change;
+        writer.sentences = Vec::from_iter(losses);
+        statements.clear();
+    }
+    writer.sentences.extend(changes.map(|change| change + "."));
     Caption {
-        columns: item.phrase.columns.clone(),
+        columns: [&item.phrase.columns[..], &changed.columns].concat(),
         highlight: item.highlight.clone(),
         violates: english::violation(item.violates).unwrap_or_default(),
         messages,
@@ -257,6 +285,12 @@ pub(crate) fn of_run(
         statements,
         ..Caption::new(&headline, &writer.sentences, label, since_ms, frame - since)
     }
+}
+
+/// A start or a crash is an event of its own, which the caption describes.
+fn without_changes(row: &mut Row) {
+    row.status_was = "";
+    row.cells.clear();
 }
 
 /// The headline of [`of_run`], without the replay that finds its causes.

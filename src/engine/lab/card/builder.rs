@@ -10,7 +10,7 @@ use crate::lab::caption::clock;
 use crate::lab::messages::Styled;
 use crate::lab::{Caption, Health, Lab, Unit};
 use crate::scenario::syntax::parse_script;
-use crate::view::{Appearance, Cell, CutLink, Frame, MessageShape, Row, RowDrawings};
+use crate::view::{Appearance, Cell, CutLink, Frame, MessageShape, Row, RowDrawings, count_of, list_of};
 
 /// How many recent messages the picture of a card chooses from, and that of a large one.
 const RECENT_MESSAGES: usize = 40;
@@ -78,7 +78,7 @@ impl CardBuilder {
             frame: frame.frame,
             since: frame.since,
             time_ms: frame.time_ms,
-            when: heading(lab, request, &frame),
+            when: heading(lab, request, &frame, self.appearance.has_fine_times),
             cast: self.cast.clone(),
             columns: self.columns.all.clone(),
             other_faults: faults::others(&frame.active_faults, &frame.network),
@@ -116,6 +116,9 @@ impl CardBuilder {
         if request.kind != CardKind::Large {
             card.requests = lab.requests(request.since, frame.frame);
             card.health = lab.health(frame.frame);
+        }
+        if request.kind == CardKind::Live && card.health.is_none() {
+            fill_present(&mut card);
         }
         if let Some(caption) = caption {
             let strongest = evidence.iter().map(|(_, it)| *it).max();
@@ -158,9 +161,12 @@ impl CardBuilder {
             }
             (None, _) => {}
         }
-        card.connections = match card.columns.iter().position(|it| Some(&*it.id) == self.appearance.hub_column) {
-            Some(column) => connections::through_hubs(&lines, frame, column),
-            None => lines,
+        let hubs = Vec::from_iter(
+            (0..card.columns.len()).filter(|at| self.appearance.hub_columns.contains(&&*card.columns[*at].id)),
+        );
+        card.connections = match hubs.is_empty() {
+            true => lines,
+            false => connections::through_hubs(self.link_relation.map(|_| &lines[..]), frame, &hubs),
         };
         if has_history && caption.is_some() && self.appearance.has_diagrams && total > RING_NODES_MAX {
             go_to(lab, request.tree_frame.unwrap_or(frame.frame));
@@ -184,7 +190,7 @@ fn remove_past_marks(frame: &mut Frame, evidence: &[(&str, Evidence)]) {
     }
 }
 
-fn heading(lab: &dyn Lab, request: &CardRequest, frame: &Frame) -> String {
+fn heading(lab: &dyn Lab, request: &CardRequest, frame: &Frame, has_fine_times: bool) -> String {
     match request.start_frame {
         Some(start) if frame.frame > start => format!("Step {}", grouped(frame.frame - start)),
         Some(_) => "Start".to_owned(),
@@ -193,7 +199,10 @@ fn heading(lab: &dyn Lab, request: &CardRequest, frame: &Frame) -> String {
             let is_failure = frame.mark == "failure" && request.time_ms.is_none() && request.kind == CardKind::Table;
             let failure = if is_failure { lab.explainer(frame.frame) } else { None };
             let summary = failure.as_ref().map(|it| it.summary()).filter(|it| it.frame == frame.frame);
-            clock(request.time_ms.or(summary.map(|it| it.time_ms)).unwrap_or(frame.time_ms) as u64)
+            match request.time_ms.or(summary.map(|it| it.time_ms)).unwrap_or(frame.time_ms) as u64 {
+                time_ms @ ..1_000 if has_fine_times && time_ms % 10 != 0 => format!("0.{time_ms:03} s"),
+                time_ms => clock(time_ms),
+            }
         }
     }
 }
@@ -297,6 +306,21 @@ fn fill_words(card: &mut TableCard, request: &CardRequest, caption: Caption) {
         card.text = caption.text;
         card.events = caption.events;
     }
+}
+
+/// The words of a live card whose protocol does not say how its cluster is: who has the crown, and the faults.
+fn fill_present(card: &mut TableCard) {
+    let leaders = Vec::from_iter(card.rows.iter().filter(|row| row.is_leader()));
+    let names = Vec::from_iter(leaders.iter().map(|row| row.name.clone()));
+    let up = card.rows.iter().filter(|row| !row.is_down()).count();
+    card.headline = match leaders.first().and_then(|row| row.role()) {
+        Some((role, _)) => format!("{} {} {role}", list_of(&names), if names.len() == 1 { "is" } else { "are each" }),
+        None => {
+            format!("{up} of {} {} up", count_of(card.rows.len() as u64, "node"), if up == 1 { "is" } else { "are" })
+        }
+    };
+    let faults = card.faults();
+    card.text = if faults.is_empty() { "No fault is in effect.".to_owned() } else { faults.join(". ") + "." };
 }
 
 /// Whether a card says why the cluster has stopped working, or what works again. A change of roles, such as a new leader,

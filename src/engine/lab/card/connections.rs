@@ -77,17 +77,22 @@ pub(super) fn edges(nodes: &[TreeNode], frame: &Frame) -> Vec<CardConnection> {
 }
 
 /// Where traffic goes through a hub, the other open connections are idle, and the line to a hub that is down is lost.
-pub(super) fn through_hubs(lines: &[CardConnection], frame: &Frame, column: usize) -> Vec<CardConnection> {
+/// Without `lines` the protocol has no connections, and each node gets one to its hub.
+pub(super) fn through_hubs(lines: Option<&[CardConnection]>, frame: &Frame, columns: &[usize]) -> Vec<CardConnection> {
     let is_up = |row: usize| !is_down(frame.rows[row].status);
     let hub_of = |row: usize| {
-        let name = frame.rows[row].cells.get(column)?.values.first()?;
-        frame.rows.iter().position(|row| row.name == *name)
+        let mut names = columns.iter().filter_map(|column| frame.rows[row].cells.get(*column)?.values.first());
+        names.find_map(|name| frame.rows.iter().position(|row| row.name == *name))
     };
     let mut all = Vec::new();
     for a in (0..frame.rows.len()).filter(|row| is_up(*row)) {
-        all.extend(hub_of(a).filter(|hub| !is_up(*hub)).map(|b| CardConnection { a, b, look: ConnectionLook::Lost }));
+        match hub_of(a) {
+            Some(b) if !is_up(b) => all.push(CardConnection { a, b, look: ConnectionLook::Lost }),
+            Some(b) if lines.is_none() && a != b => all.push(CardConnection { a, b, look: ConnectionLook::Open }),
+            _ => {}
+        }
     }
-    for line in lines.iter().filter(|line| is_up(line.a) && is_up(line.b)) {
+    for line in lines.into_iter().flatten().filter(|line| is_up(line.a) && is_up(line.b)) {
         let is_used = hub_of(line.a) == Some(line.b) || hub_of(line.b) == Some(line.a);
         let look = if line.look == ConnectionLook::Open && !is_used { ConnectionLook::Idle } else { line.look };
         all.push(CardConnection { look, ..*line });

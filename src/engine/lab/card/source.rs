@@ -17,6 +17,13 @@ pub enum CardSource<'a> {
     Written(&'a [WrittenTable], usize),
     /// The table with this index among those of an explanation.
     Explained(&'a Explanation, usize),
+    /// The frame of a failure with a generated caption, and the marks that its explanation has found.
+    Failure {
+        /// The frame of the table before it.
+        since: usize,
+        /// Of the failure.
+        explanation: &'a Explanation,
+    },
 }
 
 /// The card of a table on the lab's current branch. The lab's position is unchanged.
@@ -31,6 +38,15 @@ pub fn table_card(lab: &mut dyn Lab, source: CardSource<'_>, named: &[&str], sta
         CardSource::Frame { since, frame } => CardRequest { since, frame, ..CardRequest::default() },
         CardSource::Written(tables, index) => written(tables, index),
         CardSource::Explained(explanation, index) => explained(explanation, index),
+        CardSource::Failure { since, explanation } => CardRequest {
+            since,
+            frame: explanation.frame,
+            time_ms: Some(explanation.time_ms),
+            is_failure: true,
+            reads: reads(explanation),
+            replaces_marks: explanation.reads.iter().any(|it| !it.nodes.is_empty()),
+            ..CardRequest::default()
+        },
     };
     request.start_frame = start_frame;
     if !named.is_empty() {
@@ -57,7 +73,6 @@ fn written(tables: &[WrittenTable], index: usize) -> CardRequest {
 fn explained(explanation: &Explanation, index: usize) -> CardRequest {
     let table = &explanation.tables[index];
     let is_failure = table.frame == explanation.frame;
-    let reads = explanation.reads.iter().filter(|_| is_failure);
     CardRequest {
         since: table.since,
         frame: table.frame,
@@ -68,9 +83,7 @@ fn explained(explanation: &Explanation, index: usize) -> CardRequest {
         notes: table.messages.clone(),
         is_explained: true,
         is_failure,
-        reads: reads
-            .map(|it| ReadColumn { id: it.column.clone(), violators: it.nodes.clone(), ..ReadColumn::default() })
-            .collect(),
+        reads: if is_failure { reads(explanation) } else { Vec::new() },
         columns: ColumnRequest {
             own: owned(&table.columns),
             shared: owned(&explanation.columns),
@@ -78,6 +91,11 @@ fn explained(explanation: &Explanation, index: usize) -> CardRequest {
         },
         ..CardRequest::default()
     }
+}
+
+fn reads(explanation: &Explanation) -> Vec<ReadColumn> {
+    let reads = explanation.reads.iter();
+    reads.map(|it| ReadColumn { id: it.column.clone(), violators: it.nodes.clone(), ..ReadColumn::default() }).collect()
 }
 
 fn owned(ids: &[&str]) -> Vec<String> {

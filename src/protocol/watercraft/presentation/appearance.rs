@@ -24,7 +24,7 @@ pub fn appearance() -> Appearance {
     appearance.timeout_rank = 4;
     appearance.link_relation = Some("connection");
     appearance.table_columns = vec!["role", "host", "register"];
-    appearance.hub_column = Some("host");
+    appearance.hub_columns = vec!["host"];
     appearance
 }
 

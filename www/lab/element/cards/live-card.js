@@ -40,5 +40,10 @@ function present(scene) {
   const columns = { ...columnRequest(scene), fixed: Object.keys(shown.home?.live ?? {}) };
   const card = lab.card({ kind: 'live', frame, since: frame, omitsPicture: shown.rowsMax > NODES_MAX, columns });
   shown.rowsMax = Math.max(shown.rowsMax, card.rows.length);
-  return { card, parts: lab.setup.parts, isInteractive: isInteractive(scene) };
+  return {
+    card,
+    parts: lab.setup.parts,
+    isInteractive: isInteractive(scene),
+    hasRequestLine: lab.setup.requests.length > 0,
+  };
 }

@@ -8,7 +8,7 @@ import { loadedSteps } from '../failure/failures.js';
 import { cardEm, isAction } from './home.js';
 import { drawLiveCard } from './live-card.js';
 import { violationAt } from '../failure/violation.js';
-import { isInteractive, showsTrace } from '../scene.js';
+import { isInteractive, showsFrames, showsTrace } from '../scene.js';
 import { isUnrecorded } from './table-series.js';
 import { stopsOf } from '../../run/play/stops.js';
 import { NODES_MAX } from '../../../viewer/picture/cluster.js';
@@ -16,15 +16,28 @@ import { renderOverTime } from '../../../viewer/cards/strip.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('./request.js').Tables} Tables */
+/** @typedef {import('./table-series.js').Series} Series */
 
 /** In a longer run, a card may take as long as a whole row of them otherwise does. */
 const LONG_FRAMES = 10_000;
+
+/**
+ * The strip has at most so many of the tables, around the selected one, and moves on by a quarter of them. Browsers cannot
+ * scroll much further than 40,000 cards.
+ */
+const STRIP_MAX = 2_000;
+
+/** The index of the first table that the strip has. @param {number} current @param {number} total */
+function offsetOf(current, total) {
+  const stride = STRIP_MAX / 4;
+  return stride * Math.max(0, Math.min(Math.round(current / stride) - 2, Math.ceil((total - STRIP_MAX) / stride)));
+}
 
 /** @param {Scene} scene */
 export function drawOverTime(scene) {
   const { lab, layout, model, shown, send } = scene;
   const { status, marks, isPlaying } = model;
-  const { series, home } = shown;
+  const { series } = shown;
   if (isUnrecorded(scene)) send({ do: 'record' });
   if (!series || (shown.isSkimmed && layout.panes['over-time'].firstChild)) return;
   const { tables, isPending, explanation } = series;
@@ -53,34 +66,57 @@ export function drawOverTime(scene) {
     if (isDue && nearest) send({ do: 'seek', frame: nearest.frame });
   }
   if (series.steps && explanation) loadedSteps()?.(scene, explanation);
-  const strip = stripOf(scene, series);
-  const ownColumns = [...shown.columnChoice, ...shown.computed, ...shown.named];
-  const look = [strip.hasPictures, strip.isWritten, showsSteps(scene), shown.controls, Boolean(home), hasLiveCard];
-  // A ring has a place for each node that the branch has had.
-  const ring = Math.max(lab.setup.cast.length, shown.rowsMax);
-  const edition = [status.branch, explanation?.frame, Boolean(series.steps), ring, ...look, ...ownColumns].join();
   renderOverTime(
     layout.panes['over-time'],
     {
-      ...strip,
-      ...cardsData(scene, series),
-      current,
+      ...stripData(scene, series, current),
       isSelected: (isAtTable || isPlaying) && !isAtLiveCard,
-      isWaiting: isPending || isPlaying || isRealTime,
-      isGradual: (isRealTime && isPlaying) || status.frames > LONG_FRAMES,
+      isWaiting: isPending || isPlaying || isRealTime || showsFrames(lab),
+      isGradual: (isRealTime && isPlaying) || (status.frames > LONG_FRAMES && !showsTrace(lab)),
       isAtLiveCard,
-      edition,
-      drawLiveCard: hasLiveCard ? (host) => drawLiveCard(scene, host, edition) : null,
-      leastEm: home ? { card: cardEm(home.tables), live: cardEm(home.live) } : null,
       lastAction: hasLiveCard ? marks.findLast(isAction)?.frame : undefined,
-      opensAt: shown.opensAt,
-      onView: (inView) => {
-        Object.assign(shown, { strip: inView, opensAt: undefined });
-        scene.redraw();
-      },
     },
     send,
   );
+}
+
+/** The strip's part of the tables, and how it shows them. @param {Scene} scene @param {Series} series @param {number} current */
+function stripData(scene, series, current) {
+  const { lab, shown, model } = scene;
+  const { tables, explanation, hasLiveCard } = series;
+  const offset = offsetOf(current, tables.length);
+  const isLast = offset + STRIP_MAX >= tables.length;
+  series.offset = offset;
+  const strip = stripOf(scene, series);
+  const ownColumns = [...shown.columnChoice, ...shown.computed, ...shown.named];
+  const look = [
+    strip.hasPictures,
+    strip.isWritten,
+    showsSteps(scene),
+    shown.controls,
+    Boolean(shown.home),
+    hasLiveCard,
+  ];
+  // A ring has a place for each node that the branch has had.
+  const ring = Math.max(lab.setup.cast.length, shown.rowsMax);
+  const run = [model.status.branch, explanation?.frame, Boolean(series.steps), ring, offset];
+  const edition = [...run, ...look, ...ownColumns].join();
+  const opensAt = (shown.opensAt ?? -1) - offset;
+  return {
+    ...strip,
+    ...cardsData(scene, series, offset, offset + STRIP_MAX),
+    mainCount: Math.max(0, strip.mainCount - offset),
+    current: current - offset,
+    edition,
+    drawLiveCard: hasLiveCard ? (/** @type {HTMLElement} */ host) => drawLiveCard(scene, host, edition) : null,
+    leastEm: shown.home ? { card: cardEm(shown.home.tables), live: cardEm(shown.home.live) } : null,
+    opensAt: opensAt >= 0 && opensAt < STRIP_MAX ? opensAt : undefined,
+    onView: (/** @type {import('../../../viewer/cards/strip.js').InView} */ { first, last, isAtStart, isAtEnd }) => {
+      const ends = { isAtStart: isAtStart && offset === 0, isAtEnd: isAtEnd && isLast };
+      Object.assign(shown, { strip: { first: first + offset, last: last + offset, ...ends }, opensAt: undefined });
+      scene.redraw();
+    },
+  };
 }
 
 /** A deadline may expire long after the last step. @param {Scene} scene @param {import('./table-series.js').Table} table */
@@ -97,7 +133,7 @@ export function stripOf({ lab, shown }, { tables, mainCount, explanation, steps 
     // Below a guide's card, the pictures would push the captions out of sight.
     hasPictures: shown.canPicture && !shown.isGuided && shown.rowsMax <= NODES_MAX,
     parts: lab.setup.parts,
-    hasRequestLines: Boolean(shown.home || lab.realTime),
+    hasRequestLines: Boolean(shown.home || lab.realTime) && lab.setup.requests.length > 0,
     hasOwnColumns:
       isWritten || Boolean(steps) || shown.columnChoice.size + shown.computed.length + shown.named.length > 0,
     isWritten,
@@ -107,20 +143,25 @@ export function stripOf({ lab, shown }, { tables, mainCount, explanation, steps 
   };
 }
 
-/** @param {Scene} scene @param {Tables} series @returns {import('../../../viewer/cards/strip.js').CardsData} */
-export function cardsData(scene, series) {
+/**
+ * Of the tables from the index `first` up to `end`.
+ * @param {Scene} scene @param {Tables} series @returns {import('../../../viewer/cards/strip.js').CardsData}
+ */
+export function cardsData(scene, series, first = 0, end = Infinity) {
   const { shown, model } = scene;
   const strip = stripOf(scene, series);
   // An assertion can fail at a frame that already has its table.
   const failures = new Set(model.marks.filter(({ kind }) => kind === 'failure').map(({ frame }) => frame));
   return {
     ...strip,
-    tables: series.tables.map(({ frame, since }) => ({ frame, key: `${since}.${frame}.${failures.has(frame)}` })),
-    hasWhy: shown.controls === 'full' && !shown.isGuided && !series.steps,
+    tables: series.tables
+      .slice(first, end)
+      .map(({ frame, since }) => ({ frame, key: `${since}.${frame}.${failures.has(frame)}` })),
+    hasWhy: shown.controls === 'full' && !shown.isGuided && !series.steps && !showsFrames(scene.lab),
     isInteractive: isInteractive(scene),
     cardAt: (index) => {
       try {
-        const card = cardOf(scene, series, index, strip.hasPictures);
+        const card = cardOf(scene, series, first + index, strip.hasPictures);
         noteUsedColumns({ shown, model: { frame: card } });
         return card;
       } catch (error) {

@@ -35,6 +35,7 @@ import { hasSteps } from '../../text/chain.js';
  * @property {boolean} [hasLiveCard] - the cluster runs on without a script
  * @property {boolean} [isAtLiveCard] - no earlier table is selected
  * @property {boolean} [canGoOn] - Forward leads beyond the last table
+ * @property {number} [offset] - the index of the first table that the strip has
  * @property {number} [clockMs] - the time of the selected table, while the run is paused there
  */
 /**

@@ -115,7 +115,7 @@ export const WORDS = {
       'Alternatively, a child `<script type="text/consensus-lab">` holds an inline script. ' +
       'With neither, the cluster runs freely.',
   },
-  src: { values: 'string', words: 'The URL of a scenario script.' },
+  src: { values: 'string', words: 'The URL of a scenario script, of frames or of a trace.' },
   core: {
     values: 'string',
     words:
@@ -195,7 +195,7 @@ export const WORDS = {
     values:
       "'table' | 'over-time' | 'relations' | 'inside' | 'messages' | 'picture' | 'space-time' | 'clients' | 'logs'",
     words:
-      'The view to show: by default `table`, or `over-time` if your script writes its own tables. With `controls="full"` it is `over-time`, except for a tour, a trace or more than 50 nodes. `table` includes the picture if the element is tall enough. ' +
+      'The view to show: by default `table`, or `over-time` for frames and for a script that writes its own tables. With `controls="full"` it is `over-time`, except for a tour, a history or more than 50 nodes. `table` includes the picture if the element is tall enough. ' +
       '`inside` requires a protocol with per-node tables, and `clients` one that serves client requests.',
   },
   columns: {

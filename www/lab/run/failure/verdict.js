@@ -29,7 +29,7 @@ function firstFailure(outcome, properties) {
 
 /**
  * @param {object} run
- * @param {Pick<Setup, 'parsed' | 'verdict' | 'properties' | 'module'>} run.setup
+ * @param {Pick<Setup, 'parsed' | 'verdict' | 'properties' | 'module' | 'protocol'>} run.setup
  * @param {Outcome} run.outcome
  * @param {readonly PropertyResult[]} run.now - the properties at the shown frame
  * @param {readonly PropertyResult[]} run.last - the properties at the last frame of the branch
@@ -91,6 +91,8 @@ export function verdictOf({
     };
   const unchecked = now.filter((one) => one.status === 'unchecked').map(titleOf);
   if (unchecked.length === now.length) return { status: 'open', words: 'nothing to check', frame: null };
+  if (setup.module === 'trace' && setup.protocol.key === 'frames')
+    return { status: 'open', words: 'no frame is marked as failed', frame: null };
   // A file has no further steps.
   if (setup.module === 'trace' && last.every((one) => one.status === 'holds'))
     return {

@@ -45,7 +45,7 @@ export function withJournal(lab) {
   /** @type {Action[]} */
   const actions = [];
   // An imported trace has no `setup.script`.
-  const text = (lab.setup.script || lab.script()) + (lab.follower?.recording ?? '');
+  let text = (lab.setup.script || lab.script()) + (lab.follower?.recording ?? '');
   const settings = lab.settingsOf(text);
   let seen = lab.status();
   /** @param {import('../../engine/messages.js').Status} status */
@@ -100,6 +100,11 @@ export function withJournal(lab) {
       }
       see(lab.status());
       return replayed;
+    },
+    addFrames(added) {
+      lab.addFrames(added);
+      text += added;
+      see(lab.status());
     },
     rename(branch, name) {
       const status = see(lab.rename(branch, name));

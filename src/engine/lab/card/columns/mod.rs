@@ -18,6 +18,7 @@ pub(super) struct Columns {
     pub all: Vec<CardColumn>,
     /// The indices of those that the protocol wants on every card.
     usual: Vec<usize>,
+    constant: Vec<usize>,
     large: large::Ranking,
 }
 
@@ -25,7 +26,8 @@ impl Columns {
     pub fn new(setup: &Setup, appearance: &Appearance, script: &ParsedScript) -> Self {
         let all = Vec::from_iter(setup.columns.iter().enumerate().map(|(index, it)| column(index, it, appearance)));
         let usual = appearance.table_columns.iter().filter_map(|id| index_of(&all, id)).collect();
-        Self { all, usual, large: large::Ranking::new(setup, appearance, script) }
+        let constant = appearance.constant_columns.iter().filter_map(|id| index_of(&all, id)).collect();
+        Self { all, usual, constant, large: large::Ranking::new(setup, appearance, script) }
     }
 
     pub fn set_computed(&mut self, conditions: &[&str]) {
@@ -80,8 +82,9 @@ impl Columns {
         let all: Vec<usize> = (0..columns.len()).collect();
         let mut main: Vec<usize> = Vec::new();
         add(&mut main, &all, &|index| !columns[index].is_detail && !columns[index].is_computed());
-        // Rank 0 comes last.
-        sort_by_key(&mut main, |index| usize::from(columns[*index].rank.wrapping_sub(1)));
+        // Rank 0 comes after the others, and a constant column last.
+        let place = |index: &usize| usize::from(columns[*index].rank.wrapping_sub(1));
+        sort_by_key(&mut main, |index| if self.constant.contains(index) { usize::MAX } else { place(index) });
 
         let mut ranked = Vec::new();
         add(&mut ranked, first(&declared, if is_shared { FAILURE_COLUMNS } else { 1 }), &|_| true);
@@ -181,7 +184,7 @@ fn column(index: usize, info: &ColumnInfo, appearance: &Appearance) -> CardColum
         None => match info.id.to_ascii_lowercase().as_str() {
             "role" => "role",
             "term" | "currentterm" | "current_term" => "term",
-            "leader" | "host" | "vote" | "votedfor" | "voted_for" => "node",
+            "leader" | "host" | "primary" | "vote" | "votedfor" | "voted_for" => "node",
             _ => "text",
         },
     };

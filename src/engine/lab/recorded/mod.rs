@@ -1,19 +1,25 @@
 //! A recorded trace as a read-only [`Lab`]. It implements the required methods from the trace's table, and leaves those
 //! that need a protocol to the trait's defaults.
 //!
-//! A trace has no clock. Each state lasts one second of playback, and the page shows these times as steps.
+//! Only frames may have times. In any other trace a state lasts one second of playback, which the page shows as a step.
+
+mod frames;
+mod search;
+#[cfg(test)]
+mod tests;
 
 use std::sync::{Mutex, PoisonError};
 use std::task::Poll;
 
-use super::trace_search::TraceQuery;
-use super::{Found, HITS_MAX, Hit, Job, Lab, Limits, Progress, READ_ONLY, Unit, VERSION};
+use self::search::TraceQuery;
+use super::{Caption, Found, HITS_MAX, Hit, Job, Lab, Limits, Progress, READ_ONLY, Unit, VERSION, caption, tables};
 use crate::node::fingerprint_of;
 use crate::scenario::Diagnostic;
-use crate::trace::{self, CellValue, CheckedProperty, Trace, TraceColumn, TraceError};
+use crate::trace::{self, CellValue, CheckedProperty, Network, Trace, TraceColumn, TraceError};
+use crate::view::conventions::{ROLE_COLUMN, is_leader, role_tone};
 use crate::view::{
-    BranchInfo, Cell, Change, ColumnInfo, EnvelopeInfo, Frame, ItemInfo, KeyMoment, LabStatus, Mark, MomentCell,
-    Outcome, PropertyResult, ProtocolLabel, Reason, Row, Setup, StoryLine,
+    Appearance, BranchInfo, Cell, Change, ColumnInfo, EnvelopeInfo, Frame, ItemInfo, KeyMoment, LabStatus, Mark,
+    MomentCell, Outcome, PropertyResult, ProtocolLabel, Reason, Row, Setup, StoryLine,
 };
 
 const ONE_BRANCH: &str = "A trace has only one branch.";
@@ -33,17 +39,19 @@ const NOTICES_MAX: usize = 20;
 /// # Errors
 /// The text is not a trace, or is too large.
 pub fn open(text: &str) -> Result<Box<dyn Lab>, Diagnostic> {
-    let TraceError { message, line, column } = match trace::read(text) {
-        Ok(trace) => return Ok(Box::new(TraceLab::new(trace, text))),
-        Err(error) => error,
-    };
-    Err(Diagnostic { column: Some(column), ..Diagnostic::at_line(line, message) })
+    Ok(Box::new(TraceLab::new(trace::read(text).map_err(diagnostic)?, text)))
+}
+
+fn diagnostic(TraceError { message, line, column }: TraceError) -> Diagnostic {
+    Diagnostic { column: Some(column), ..Diagnostic::at_line(line, message) }
 }
 
 struct TraceLab {
     trace: Trace,
     text: String,
     columns: Vec<ColumnInfo>,
+    /// The ids of the columns in which no cell has changed, except with its node's start or end.
+    constant_columns: Vec<&'static str>,
     /// The kinds of its messages.
     kinds: Vec<&'static str>,
     /// The states that differ from their predecessor or have a mark.
@@ -81,39 +89,67 @@ fn intern(name: &str) -> &'static str {
 
 impl TraceLab {
     fn new(trace: Trace, text: &str) -> Self {
-        let mut columns: Vec<ColumnInfo> = Vec::new();
-        for TraceColumn { title, help } in &trace.columns {
+        let mut lab = Self {
+            notices: trace.notices.iter().chain(&trace.doubt).cloned().collect(),
+            trace,
+            text: text.to_owned(),
+            columns: Vec::new(),
+            constant_columns: Vec::new(),
+            kinds: Vec::new(),
+            keys: Vec::new(),
+            arrivals: Vec::new(),
+            shown: 0,
+            name: "trace".to_owned(),
+            task: None,
+        };
+        lab.index_new_states();
+        lab
+    }
+
+    /// Catches up with the trace, in time that depends only on what is new.
+    fn index_new_states(&mut self) {
+        let Self { trace, columns, constant_columns, kinds, keys, arrivals, .. } = self;
+        for TraceColumn { title, help } in &trace.columns[columns.len()..] {
             let mut id = title.to_lowercase().replace(' ', "_");
             // Distinct titles can map to the same id.
-            while columns.iter().any(|column| column.id == id) {
+            while id.is_empty() || columns.iter().any(|column| column.id == id) {
                 id.push('_');
             }
             let (id, title, help) = (intern(&id), intern(title), intern(help));
             columns.push(ColumnInfo { id, title, help, is_durable: false, is_detail: false });
+            constant_columns.push(id);
         }
-        let mut kinds: Vec<&'static str> = Vec::new();
-        for envelope in &trace.envelopes {
+        let (known, states) = (arrivals.len(), trace.moments.len());
+        for at in known.max(1)..states {
+            let is_up = |at, row| trace.network.as_ref().is_none_or(|network| network.is_up(at, row) == Some(true));
+            for (row, column) in trace.changed(at) {
+                if is_up(at - 1, row) && is_up(at, row) {
+                    constant_columns.retain(|id| *id != columns[column].id);
+                }
+            }
+        }
+        let envelopes = &trace.envelopes[trace.envelopes.partition_point(|envelope| envelope.sent < known)..];
+        for envelope in envelopes {
             if kinds.len() < KINDS_MAX && !kinds.contains(&&*envelope.kind) {
                 kinds.push(intern(&envelope.kind));
             }
         }
-        let is_key = |at: &usize| !trace.changed(*at).is_empty() || !trace.moments[*at].mark.is_empty();
-        let keys = (1..trace.moments.len()).filter(is_key).collect();
-        let mut arrivals = vec![0; trace.moments.len()];
-        trace.envelopes.iter().filter_map(|envelope| envelope.arrived).for_each(|at| arrivals[at] += 1);
-        (1..arrivals.len()).for_each(|at| arrivals[at] += arrivals[at - 1]);
-        let notices = trace.notices.iter().chain(&trace.doubt).cloned().collect();
-        Self {
-            trace,
-            text: text.to_owned(),
-            columns,
-            kinds,
-            keys,
-            arrivals,
-            shown: 0,
-            name: "trace".to_owned(),
-            notices,
-            task: None,
+        let is_key = |at: &usize| !trace.moments[*at].mark.is_empty() || !trace.changed(*at).is_empty();
+        keys.extend((known.max(1)..states).filter(is_key));
+        arrivals.resize(states, 0);
+        envelopes.iter().filter_map(|envelope| envelope.arrived).for_each(|at| arrivals[at] += 1);
+        (known.max(1)..states).for_each(|at| arrivals[at] += arrivals[at - 1]);
+    }
+
+    /// The time of each state after the first, if the trace has times.
+    fn times_ms(&self) -> Option<&[u64]> {
+        self.trace.network.as_ref()?.times_ms()
+    }
+
+    fn time_ms(&self, frame: usize) -> f64 {
+        match self.times_ms() {
+            Some(times_ms) => frame.checked_sub(1).map_or(0.0, |index| times_ms[index] as f64),
+            None => frame as f64 * STATE_MS as f64,
         }
     }
 
@@ -126,36 +162,69 @@ impl TraceLab {
     }
 
     fn is_failed(&self, at: usize, cell: (usize, usize)) -> bool {
+        if let Some(network) = &self.trace.network {
+            return network.failure(at).is_some_and(|cells| cells.contains(&cell));
+        }
         let breaches = self.trace.properties.iter().filter_map(|property| property.violation.as_ref());
         let here = breaches.filter(|breach| breach.moment == at);
         here.flat_map(|breach| &breach.cells).any(|(row, column)| (usize::from(*row), usize::from(*column)) == cell)
     }
 
-    fn row(&self, row: usize, at: usize, since: usize) -> Row {
-        let cell = |column| {
-            let shown = |at| self.trace.cell(at, row, column).filter(|shown| !shown.text.is_empty());
-            let (now, was) = (shown(at), shown(since));
-            let values = |now: &CellValue| match &*now.parts {
-                [] => vec![now.text.to_string()],
-                parts => parts.iter().map(|part| part.to_string()).collect(),
-            };
-            Cell {
-                text: now.map(|now| now.text.to_string()).unwrap_or_default(),
-                values: now.map(values).unwrap_or_default(),
-                tone: now.map(|now| now.tone).unwrap_or_default(),
-                was: was.filter(|_| now != was).map(|was| was.text.to_string()),
-                is_changed: now != was,
-                is_failed: self.is_failed(at, (row, column)),
-            }
+    /// `absent` before a frame has named the node.
+    fn status_of(&self, row: usize, at: usize) -> &'static str {
+        match self.trace.network.as_ref().map_or(Some(true), |network| network.is_up(at, row)) {
+            Some(true) => "running",
+            Some(false) => "crashed",
+            None => "absent",
+        }
+    }
+
+    /// Rows are in the order in which they appear.
+    fn present_rows(&self, at: usize) -> impl Iterator<Item = usize> {
+        (0..self.trace.rows.len()).take_while(move |row| self.status_of(*row, at) != "absent")
+    }
+
+    fn rows(&self, at: usize, since: usize) -> Vec<Row> {
+        let cells = |row| (0..self.columns.len()).map(|column| self.cell((row, column), at, since)).collect();
+        self.present_rows(at).map(|row| self.row(row, at, since, cells(row))).collect()
+    }
+
+    fn cell(&self, (row, column): (usize, usize), at: usize, since: usize) -> Cell {
+        let shown = |at| self.trace.cell(at, row, column).filter(|shown| !shown.text.is_empty());
+        let (now, was) = (shown(at), shown(since));
+        let values = |now: &CellValue| match &*now.parts {
+            [] => vec![now.text.to_string()],
+            parts => parts.iter().map(|part| part.to_string()).collect(),
         };
+        let is_role = |now: &CellValue| now.tone.is_empty() && self.columns[column].id == ROLE_COLUMN;
+        Cell {
+            text: now.map(|now| now.text.to_string()).unwrap_or_default(),
+            values: now.map(values).unwrap_or_default(),
+            tone: now.map_or("", |now| if is_role(now) { role_tone(&now.text) } else { now.tone }),
+            was: was.filter(|_| now != was).map(|was| was.text.to_string()),
+            is_changed: now != was,
+            is_failed: self.is_failed(at, (row, column)),
+        }
+    }
+
+    fn row(&self, row: usize, at: usize, since: usize, cells: Vec<Cell>) -> Row {
+        let (status, status_was) = (self.status_of(row, at), self.status_of(row, since));
         Row {
             node: row as u16,
             name: self.trace.rows[row].clone(),
-            status: "running",
-            status_was: "",
+            status,
+            status_was: if status_was == status { "" } else { status_was },
             acted: self.trace.moments.get(at).is_some_and(|moment| moment.row == Some(row as u16)),
-            cells: (0..self.columns.len()).map(cell).collect(),
+            cells,
             timers: Vec::new(),
+        }
+    }
+
+    /// What has happened at a state.
+    fn sentence(&self, frame: usize) -> String {
+        match &self.trace.network {
+            Some(network) => self.frame_caption(network, frame.saturating_sub(1), frame).paragraph(),
+            None => self.trace.moments[frame].sentence.clone(),
         }
     }
 
@@ -163,11 +232,33 @@ impl TraceLab {
         let moment = &self.trace.moments[frame];
         StoryLine {
             frame,
-            time_ms: time_ms(frame),
+            time_ms: self.time_ms(frame),
             node: moment.row,
-            sentence: moment.sentence.clone(),
+            sentence: self.sentence(frame),
             reasons: moment.reasons.iter().map(|text| Reason { text: text.clone(), frame: None }).collect(),
             mark: moment.mark,
+        }
+    }
+
+    /// A message as of the state `at`.
+    fn message(&self, id: usize, at: usize) -> EnvelopeInfo {
+        let envelope = &self.trace.envelopes[id];
+        let arrived = envelope.arrived.filter(|frame| *frame <= at);
+        EnvelopeInfo {
+            id: id as f64,
+            kind: envelope.kind.clone(),
+            label: envelope.kind.clone(),
+            words: envelope.label.clone(),
+            from: self.name(envelope.from),
+            to: self.name(envelope.to),
+            sent_frame: envelope.sent,
+            sent_ms: self.time_ms(envelope.sent),
+            // A trace does not say whether an undelivered message was lost or still in flight.
+            due_ms: envelope.arrived.filter(|_| arrived.is_none()).map(|frame| self.time_ms(frame)),
+            fate: if arrived.is_some() { "delivered" } else { "in flight" },
+            fate_frame: arrived,
+            cause: String::new(),
+            name: String::new(),
         }
     }
 
@@ -195,7 +286,7 @@ impl TraceLab {
     /// The searchable text of a frame, in lowercase.
     fn searchable(&self, frame: usize) -> String {
         let moment = &self.trace.moments[frame];
-        let mut searchable = moment.sentence.clone();
+        let mut searchable = self.sentence(frame);
         for reason in &moment.reasons {
             searchable.push('\n');
             searchable.push_str(reason);
@@ -216,12 +307,19 @@ impl TraceLab {
     }
 
     fn outcome(&self) -> Outcome {
-        Outcome { status: "holds", words: "✅ recorded".to_owned(), frame: None, expectations: Vec::new() }
+        // A frame fails by itself, so the properties of a later one do not show it.
+        let frame = self.trace.network.as_ref().and_then(Network::first_failure);
+        let (status, words) = if frame.is_some() { ("broken", "❌ a frame fails") } else { ("holds", "✅ recorded") };
+        Outcome { status, words: words.to_owned(), frame, expectations: Vec::new() }
     }
-}
 
-fn time_ms(frame: usize) -> f64 {
-    frame as f64 * STATE_MS as f64
+    /// The state at which a property is violated and the reason, as of the state `at`.
+    fn violation(&self, property: &CheckedProperty, at: usize) -> Option<(usize, String)> {
+        match &self.trace.network {
+            Some(network) => network.failure(at).map(|_| (at, self.sentence(at))),
+            None => property.violation.as_ref().filter(|it| it.moment <= at).map(|it| (it.moment, it.message.clone())),
+        }
+    }
 }
 
 impl Lab for TraceLab {
@@ -233,6 +331,7 @@ impl Lab for TraceLab {
             version: VERSION,
             title: self.trace.title.clone(),
             protocol: match self.trace.calls.is_empty() {
+                true if self.trace.network.is_some() => ProtocolLabel { key: "frames", title: "Frames", summary },
                 true => ProtocolLabel { key: "trace", title: "Trace", summary },
                 false => ProtocolLabel { key: "history", title: "History", summary },
             },
@@ -242,7 +341,7 @@ impl Lab for TraceLab {
             seed_was_drawn: false,
             // The text may be long, and the page scans this field on every redraw. `Lab::script` returns it instead.
             script: String::new(),
-            end_ms: Some(time_ms(self.last())),
+            end_ms: Some(self.time_ms(self.last())),
             verdict: None,
             rules: Vec::new(),
             presets: Vec::new(),
@@ -255,8 +354,12 @@ impl Lab for TraceLab {
         }
     }
 
+    fn has_times(&self) -> bool {
+        self.times_ms().is_some()
+    }
+
     fn status(&mut self) -> LabStatus {
-        let end_ms = time_ms(self.last());
+        let end_ms = self.time_ms(self.last());
         let branch = BranchInfo {
             id: 0,
             name: self.name.clone(),
@@ -271,7 +374,7 @@ impl Lab for TraceLab {
             branch: 0,
             frame: self.shown,
             frames: self.last(),
-            time_ms: time_ms(self.shown),
+            time_ms: self.time_ms(self.shown),
             end_ms,
             is_quiet: self.shown == self.last(),
             marks: self.keys.len(),
@@ -289,15 +392,14 @@ impl Lab for TraceLab {
     fn frame(&mut self, since: Option<usize>) -> Frame {
         let at = self.shown;
         let since = since.unwrap_or(at.saturating_sub(1)).min(at);
-        let rows: Vec<Row> = (0..self.trace.rows.len()).map(|row| self.row(row, at, since)).collect();
+        let rows = self.rows(at, since);
         let status = |property: &CheckedProperty| {
-            let breach = property.violation.as_ref().filter(|breach| breach.moment <= at);
-            let (status, words) = match (breach, &self.trace.doubt) {
-                (Some(breach), _) => ("broken", breach.message.clone()),
-                (None, Some(_)) => ("unchecked", "Undecided.".to_owned()),
-                (None, None) => ("holds", String::new()),
+            let (status, words, frame) = match (self.violation(property, at), &self.trace.doubt) {
+                (Some((frame, words)), _) => ("broken", words, Some(frame)),
+                (None, Some(_)) => ("unchecked", "Undecided.".to_owned(), None),
+                (None, None) => ("holds", String::new(), None),
             };
-            PropertyResult { id: property.id, status, words, frame: breach.map(|breach| breach.moment) }
+            PropertyResult { id: property.id, status, words, frame }
         };
         let StoryLine { time_ms, sentence, reasons, mark, .. } = self.story_line(at);
         let texts = rows.iter().flat_map(|row| row.cells.iter().map(|cell| &cell.text));
@@ -319,7 +421,7 @@ impl Lab for TraceLab {
             rules: Vec::new(),
             params: Vec::new(),
             network: Vec::new(),
-            cuts: Vec::new(),
+            cuts: self.trace.network.as_ref().map(|network| self.cuts(network, at)).unwrap_or_default(),
             active_faults: Vec::new(),
             in_flight: self.trace.envelopes.partition_point(|envelope| envelope.sent <= at) - self.arrivals[at],
         }
@@ -341,29 +443,43 @@ impl Lab for TraceLab {
     }
 
     fn messages(&mut self, count: usize) -> Vec<EnvelopeInfo> {
-        let envelopes = &self.trace.envelopes;
-        let sent = envelopes.partition_point(|envelope| envelope.sent <= self.shown);
-        let first = sent.saturating_sub(count.min(ROWS_MAX));
-        let message = |(id, envelope): (usize, &trace::TraceEnvelope)| {
-            let arrived = envelope.arrived.filter(|frame| *frame <= self.shown);
-            EnvelopeInfo {
-                id: id as f64,
-                kind: envelope.kind.clone(),
-                label: envelope.kind.clone(),
-                words: envelope.label.clone(),
-                from: self.name(envelope.from),
-                to: self.name(envelope.to),
-                sent_frame: envelope.sent,
-                sent_ms: time_ms(envelope.sent),
-                // A trace does not say whether an undelivered message was lost or still in flight.
-                due_ms: envelope.arrived.filter(|_| arrived.is_none()).map(time_ms),
-                fate: if arrived.is_some() { "delivered" } else { "in flight" },
-                fate_frame: arrived,
-                cause: String::new(),
-                name: String::new(),
-            }
-        };
-        envelopes.iter().enumerate().take(sent).skip(first).map(message).collect()
+        let sent = self.trace.envelopes.partition_point(|envelope| envelope.sent <= self.shown);
+        (sent.saturating_sub(count.min(ROWS_MAX))..sent).map(|id| self.message(id, self.shown)).collect()
+    }
+
+    fn caption(&mut self, since: usize, frame: usize) -> Caption {
+        let frame = frame.min(self.last());
+        match &self.trace.network {
+            Some(network) => self.frame_caption(network, since.min(frame.saturating_sub(1)), frame),
+            None => caption::of_recording(self, since, frame),
+        }
+    }
+
+    fn tables(&self) -> Vec<usize> {
+        if self.trace.network.is_some() { self.keys.clone() } else { tables::of_marks(&self.marks(0)) }
+    }
+
+    fn main_failure(&self) -> Option<usize> {
+        match &self.trace.network {
+            Some(network) => network.first_failure(),
+            None => self.trace.moments.iter().position(|moment| moment.mark == "failure"),
+        }
+    }
+
+    fn appearance(&self) -> Appearance {
+        let mut appearance = Appearance::new(&[]);
+        appearance.hub_columns = self.columns.iter().map(|column| column.id).filter(|id| is_leader(id)).collect();
+        appearance.constant_columns.clone_from(&self.constant_columns);
+        appearance.has_fine_times = true;
+        appearance
+    }
+
+    fn add_frames(&mut self, text: &str) -> Result<(), Diagnostic> {
+        let start = self.text.len();
+        self.text.push_str(text);
+        self.trace.add_frames(&self.text, start).map_err(diagnostic).inspect_err(|_| self.text.truncate(start))?;
+        self.index_new_states();
+        Ok(())
     }
 
     fn marks(&self, from: usize) -> Vec<Mark> {
@@ -375,10 +491,10 @@ impl Lab for TraceLab {
                 .iter()
                 .filter_map(|property| property.violation.as_ref())
                 .find(|one| one.moment == *frame);
-            let words = breach.map_or(&moment.sentence, |breach| &breach.message).clone();
+            let words = breach.map_or_else(|| self.sentence(*frame), |breach| breach.message.clone());
             // Every key frame needs a mark, because the page navigates by them.
             let kind = if moment.mark.is_empty() { "news" } else { moment.mark };
-            Mark { frame: *frame, time_ms: time_ms(*frame), kind, words, script_line: None }
+            Mark { frame: *frame, time_ms: self.time_ms(*frame), kind, words, script_line: None }
         };
         self.keys.iter().skip(from).map(mark).collect()
     }
@@ -410,7 +526,10 @@ impl Lab for TraceLab {
     }
 
     fn frame_at(&self, time_ms: u64, unit: Unit) -> usize {
-        let frame = usize::try_from(time_ms / STATE_MS).unwrap_or(usize::MAX).min(self.last());
+        let frame = match self.times_ms() {
+            Some(times_ms) => times_ms.partition_point(|at_ms| *at_ms <= time_ms),
+            None => usize::try_from(time_ms / STATE_MS).unwrap_or(usize::MAX).min(self.last()),
+        };
         if unit == Unit::All {
             return frame;
         }
@@ -419,6 +538,9 @@ impl Lab for TraceLab {
     }
 
     fn initial_frame(&self) -> usize {
+        if self.trace.network.is_some() {
+            return self.main_failure().or(self.keys.first().copied()).unwrap_or(0);
+        }
         if !self.trace.calls.is_empty() {
             // A history opens at its violation, or else at its end.
             return self
@@ -438,7 +560,7 @@ impl Lab for TraceLab {
     }
 
     fn watch(&mut self, words: Option<&str>) -> Result<(), Diagnostic> {
-        // A trace gains no new frames, so the query is only validated.
+        // A trace takes no steps, so the query is only validated.
         words.map_or(Ok(()), |words| self.query(words).map(drop))
     }
 
@@ -464,7 +586,7 @@ impl Lab for TraceLab {
             Task::Search { query, next, mut hits } => {
                 let end = next.saturating_add(frames_max).min(self.last() + 1);
                 let found = (next..end).filter(|frame| query.finds(&self.trace, *frame, &self.searchable(*frame)));
-                let hit = |frame| Hit { frame, time_ms: time_ms(frame) };
+                let hit = |frame| Hit { frame, time_ms: self.time_ms(frame) };
                 hits.extend(found.take(HITS_MAX - hits.len()).map(hit));
                 if end > self.last() || hits.len() == HITS_MAX {
                     return Ok(Poll::Ready(Found::Frames(hits)));
@@ -490,116 +612,5 @@ impl Lab for TraceLab {
 
     fn script(&self) -> String {
         self.text.clone()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn opened(text: &str) -> Box<dyn Lab> {
-        crate::testing::open(text, None, false).expect("it is a trace")
-    }
-
-    fn etcd() -> Box<dyn Lab> {
-        opened(include_str!("../../../tests/data/traces/raft-election.ndjson"))
-    }
-
-    #[test]
-    fn opening_a_trace_again_allocates_no_new_names() {
-        let id = || opened(include_str!("../../../tests/data/traces/token-lock.itf.json")).setup().columns[0].id;
-        assert!(std::ptr::eq(id(), id()));
-    }
-
-    #[test]
-    fn a_trace_is_navigated_like_a_run() {
-        let mut lab = opened(include_str!("../../../tests/data/traces/token-lock.itf.json"));
-        assert_eq!((lab.status().frames, lab.status().keys), (4, 4));
-        lab.seek(2, None).expect("there is one branch");
-        let frame = lab.frame(None);
-        let lock = frame.rows.last().and_then(|row| row.cells.last()).expect("the world has a lock");
-        assert_eq!((&*lock.text, lock.was.as_deref(), lock.is_changed), ("free", Some("held"), true));
-        assert_eq!(
-            (lab.neighbour(-1, Unit::Key), lab.neighbour(9, Unit::All), lab.frame_at(3_500, Unit::All)),
-            (1, 4, 3)
-        );
-        let moments = lab.over_time(0, 10);
-        assert_eq!((moments.len(), moments[1].frame, moments[1].cells.len()), (4, 2, 3));
-    }
-
-    #[test]
-    fn a_trace_is_read_only() {
-        let mut lab = etcd();
-        let mut why = vec![lab.enqueue("crash 1", None)];
-        why.extend([Job::ReplayWithout { frame: 1 }, Job::Compare { one: 0, other: 0 }].map(|job| lab.begin(job)));
-        assert!(why.iter().all(|why| why.as_ref().is_err_and(|error| error.message == READ_ONLY)), "{why:?}");
-        assert!(lab.grid("knows", None, None).is_err() && lab.sheet("log", None, None, None).is_err());
-        assert!(lab.compute(&["term > 1"]).is_err() && lab.compute(&[]).is_ok());
-        assert!(lab.choices(10).is_empty() && lab.take_commands().is_empty());
-        // Opening a link restores the run's name.
-        lab.rename(0, "mine").expect("a name changes nothing");
-        assert_eq!(lab.status().branches[0].name, "mine");
-        assert_eq!(lab.run(Limits { until_ms: 0, events_max: 1 }), Ok(Progress::Quiet));
-    }
-
-    #[test]
-    fn conditions_and_words_are_found_in_a_trace() {
-        let mut lab = etcd();
-        let mut found = |words: &str| match lab.complete(Job::Search { words: words.to_owned() }) {
-            Ok(Found::Frames(hits)) => hits.iter().map(|hit| hit.frame).collect::<Vec<_>>(),
-            other => panic!("{other:?}"),
-        };
-        assert_eq!(found("role some is leader"), [20]);
-        assert_eq!(found("role 3 is leader and term some > 1"), [20]);
-        assert_eq!(found("leads term"), [20]);
-        assert_eq!(found("mark leader and “leads”"), [20]);
-        assert_eq!(found("leads term and not nothing says this"), [20]);
-        assert!(found("leads term and not leads").is_empty() && found("not role some is leader") == [0]);
-        assert!(found("role 1 is leader").is_empty() && found("role everyone is follower").len() == 1);
-        assert!(lab.complete(Job::Search { words: " or ".to_owned() }).is_err());
-    }
-
-    #[test]
-    fn everyone_ranges_over_rows_that_have_the_cell() {
-        let role = |a: &str, b: &str| format!(r##"{{"#map":[["a","{a}"],["b","{b}"]]}}"##);
-        let state = |a, b| format!(r#"{{"role":{},"log":{},"step":1}}"#, role(a, b), role("1", "2"));
-        let states = [state("follower", "leader"), state("follower", "follower")].join(",");
-        let mut lab = opened(&format!(r#"{{"vars":["role","log","step"],"states":[{states}]}}"#));
-        let rows: Vec<String> = lab.frame(None).rows.into_iter().map(|row| row.name).collect();
-        assert_eq!(rows.len(), 3, "global variables have their own row: {rows:?}");
-        lab.begin(Job::Search { words: "role everyone is follower".to_owned() }).expect("the query is valid");
-        assert_eq!(lab.work(1), Ok(Poll::Pending), "one state at a time");
-        let Ok(Poll::Ready(Found::Frames(hits))) = lab.work(1) else { panic!("it is done") };
-        assert_eq!(hits.iter().map(|hit| hit.frame).collect::<Vec<_>>(), [1]);
-    }
-
-    #[test]
-    fn each_column_has_an_id_of_its_own() {
-        let lab = opened(r#"{"vars":["N","n"],"states":[{"N":3,"n":0}]}"#);
-        assert_eq!(lab.setup().columns.iter().map(|column| column.id).collect::<Vec<_>>(), ["n", "n_"]);
-    }
-
-    #[test]
-    fn a_record_with_thousands_of_parts_is_refused_at_once() {
-        let part = |at: usize| format!(r##""f{at}":{{"#map":[["a",1],["b",2]]}}"##);
-        let record = format!("{{{}}}", (0..100).map(part).collect::<Vec<_>>().join(","));
-        let names: Vec<String> = (0..200).map(|at| format!("\"v{at}\"")).collect();
-        let values: Vec<String> = names.iter().map(|name| format!("{name}:{record}")).collect();
-        let text = format!(r#"{{"vars":[{}],"states":[{{{}}}]}}"#, names.join(","), values.join(","));
-        let error = crate::testing::open(&text, None, false).err().expect("it is too wide");
-        assert!(error.message.contains("more than 200"), "{error}");
-    }
-
-    #[test]
-    fn a_message_is_in_flight_until_it_arrives() {
-        let mut lab = etcd();
-        assert_eq!(lab.setup().kinds[..3], ["MsgVote", "MsgVoteResp", "MsgAppResp"]);
-        let last = lab.status().frames;
-        lab.seek(last, None).expect("the frame exists");
-        let message = lab.messages(500).into_iter().find(|message| message.fate == "delivered").expect("one arrived");
-        lab.seek(message.sent_frame, None).expect("the frame exists");
-        let then = lab.messages(500).into_iter().find(|other| other.id == message.id).expect("it is sent");
-        assert_eq!((then.fate, then.fate_frame), ("in flight", None));
-        assert!(lab.frame(None).in_flight > 0);
     }
 }

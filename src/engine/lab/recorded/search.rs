@@ -1,7 +1,7 @@
 //! Searches a recorded trace. The query language is described in `query_syntax`; a condition compares a column of the
 //! trace's table, as in `role some is leader` or `term 2 > 3`.
 
-use super::query_syntax::{self, Clause};
+use crate::lab::query_syntax::{self, Clause};
 use crate::scenario::Diagnostic;
 use crate::trace::{CellValue, Trace, parse_number};
 

@@ -1,0 +1,145 @@
+// A user's own network in the page: frames from a file, from `serve` and from a script, and a wrapped class.
+//
+// Needs: page, element, raft, trace, plugin, plugin-tools, program
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { commandLine } from '../../../xtask/build/index.mjs';
+import { pressInFigure } from '../../support/browser/figure.mjs';
+import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, drawn, drop, press, textOf, textsOf, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
+import { withServedScript } from '../../support/served.mjs';
+
+const read = (file) => readFileSync(new URL(file, import.meta.url), 'utf8');
+const FRAMES = read('../../data/own/frames.json');
+const CHAPTER = read('../../../docs/handbook/own-network.md');
+const blockOf = (language) => CHAPTER.split(`\`\`\`${language}\n`)[1].split('```')[0];
+const ADAPTER = blockOf('js').replace("import { Peer } from './peer.js';", () => read('../../data/own/peer.js'));
+const BLANK = '/tests/data/pages/blank.html';
+const LAPTOP = { width: 1366, height: 768 };
+const LAST = 'The network heals, but two hosts remain';
+
+const selected = (page) => textOf(page, '.moment[aria-current] h3');
+const line = (n) => `${JSON.stringify({ time: 1000 * n, nodes: { a: { n } } })}\n`;
+
+async function withElement(open, html) {
+  const page = await open(BLANK, LAPTOP);
+  await page.evaluate(async (markup) => {
+    document.body.setHTMLUnsafe(markup);
+    await import('/pkg/element.js');
+  }, html);
+  return page;
+}
+
+eachBrowser.short('dropped frames open on their red card, and a link has the same cards', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await drop(page, FRAMES);
+  await poll(() => textsOf(page, '.moment.is-failing[aria-current] h3')).deepEqual([LAST]);
+  await poll(() => textsOf(page, '.moment.is-failing td.failed')).deepEqual(['Bob (violation)', 'Cy (violation)']);
+  await poll(() => textsOf(page, '.request-line')).deepEqual([]);
+  await assertAccessible(page);
+  const { cards } = await ask(page, (element) => element.cards());
+  const lines = (card) => card.connections.map(({ a, b, look }) => `${a}-${b} ${look}`).join();
+  assert.deepEqual(
+    cards.map(({ when }) => when),
+    ['0.00 s', '3.50 s', '7.00 s', '10.50 s', '14.00 s', '16.50 s'],
+  );
+  assert.deepEqual(cards.slice(0, 3).map(lines), ['1-0 open,2-0 open', '1-0 lost,2-0 lost', '2-1 open']);
+  assert.deepEqual(
+    cards.map(({ sides }) => sides.length),
+    [1, 1, 1, 2, 2, 1],
+  );
+  assert.deepEqual(
+    cards[2].arrows.map(({ label }) => label),
+    ['ping'],
+  );
+  const other = await open(PAGE + new URL(await ask(page, (element) => element.toURL())).hash, LAPTOP);
+  await poll(() => selected(other)).equal(LAST);
+  const linked = await ask(other, (element) => element.cards());
+  assert.deepEqual(linked.cards, cards);
+});
+
+eachBrowser.main('a page adds frames as they happen, and a reader who has gone back stays there', async ({ open }) => {
+  const page = await withElement(open, '<consensus-lab></consensus-lab>');
+  await ask(page, async (element) => {
+    const frame = { nodes: { a: { n: 0 } } };
+    for (frame.nodes.a.n = 1; frame.nodes.a.n <= 3; frame.nodes.a.n++) element.addFrames(frame);
+    await element.addFrames([{ nodes: { b: { role: 'leader' } } }]);
+  });
+  await poll(() => selected(page)).equal('b joins');
+  await poll(() => textOf(page, '.moment[aria-current] table')).match(/Role.*leader/);
+  const refusal = await ask(page, (element) => element.addFrames([{}, { txt: 'x' }]).catch(({ message }) => message));
+  assert.match(refusal, /Did you mean “text”/);
+  await ask(page, async (element) => {
+    await element.seek(2);
+    await element.addFrames({ text: 'It fails', failed: true });
+  });
+  await until(page, (element) => element.hasAttribute('failed') && element.status.frames === 5);
+  await poll(() => selected(page)).equal('a sets N to 2');
+});
+
+eachBrowser('every card of a long run can be reached', async ({ open }) => {
+  const page = await withElement(open, '<consensus-lab></consensus-lab>');
+  await ask(page, (element) =>
+    element.addFrames(Array.from({ length: 120_000 }, (_, n) => ({ nodes: { a: { n: n + 1 } } }))),
+  );
+  await poll(() => selected(page)).equal('a sets N to 120000');
+  // At this card, the strip takes other tables.
+  await ask(page, (element) => element.seek(60_249));
+  for (const n of [60_249, 60_250, 60_251, 60_252]) {
+    await poll(() => textOf(page, '.moment[aria-current] .moment-number')).equal(String(n));
+    await poll(() => selected(page)).equal(`a sets N to ${n}`);
+    await drawn(page);
+    await press(page, '.forward');
+  }
+});
+
+eachBrowser.main('serve follows frames that grow, are cut off for a while, or start again', async ({ open }) => {
+  await withServedScript(line(1), async (url, save) => {
+    const page = await open(BLANK, LAPTOP);
+    const warning = () => page.$eval('#warning', ({ hidden, textContent }) => (hidden ? '' : textContent));
+    await page.goto(url);
+    await poll(() => selected(page)).equal('a starts');
+    await poll(() => textOf(page, '.title')).equal('story.txt');
+    await ask(page, (element) => element.toggleAttribute('data-first'));
+    save(line(1) + line(2) + line(3).slice(0, 20));
+    await poll(() => selected(page)).equal('a sets N to 2');
+    await poll(warning).match(/Line 3: This line is cut off/);
+    save(line(1) + line(2) + line(3));
+    await poll(() => selected(page)).equal('a sets N to 3');
+    await poll(warning).equal('');
+    await until(page, (element) => element.hasAttribute('data-first'));
+    save('{"text": "Again"}\n');
+    await poll(() => selected(page)).equal('Again');
+    await page.goto('about:blank');
+  });
+});
+
+eachBrowser('the element takes frames as its src, and a built figure of them can be tried', async ({ open }) => {
+  const page = await withElement(open, '<consensus-lab src="/tests/data/own/frames.json"></consensus-lab>');
+  await poll(() => selected(page)).equal(LAST);
+  const html = execFileSync(await commandLine(), ['render', '-'], { input: FRAMES, encoding: 'utf8' });
+  const figure = await withElement(open, html);
+  await pressInFigure(figure, '.pin:nth-of-type(3)');
+  await pressInFigure(figure, '.try-it');
+  await poll(() => selected(figure)).equal('Bob becomes host');
+});
+
+eachBrowser.main('the chapter’s class runs in workers, with a crown, lines and a text for Now', async ({ open }) => {
+  const page = await withElement(open, '<consensus-lab controls="full" autoplay></consensus-lab>');
+  const start = (js, script) =>
+    ask(page, (element, given) => void Object.assign(element, given), { pluginCode: { js }, script });
+  await start(ADAPTER, 'protocol hosts\nnodes Ann Bob Cy\n');
+  await poll(() => textOf(page, '.live-card h3')).equal('Ann is host');
+  await poll(() => textsOf(page, '.request-line')).deepEqual([]);
+  await start(ADAPTER, blockOf('text'));
+  await until(page, (element) => element.lab?.setup.cast.length === 4 && element.lab.engine === 'workers');
+  const { cards } = await ask(page, (element) => element.cards());
+  assert.deepEqual([cards.at(-1).badge.kind, cards.at(-1).headline], ['violation', 'Two hosts remain']);
+  const { rows, connections } = cards.find(({ headline }) => headline === 'Bob becomes host');
+  assert.equal(rows[1].cells[0].tone, 'leader');
+  assert.ok(connections.length > 0);
+  await poll(() => ask(page, ({ status }) => status.notices)).deepEqual([]);
+});
