@@ -187,9 +187,17 @@ export type Appearance = {
    */
   tableColumns: Array<string>;
   /**
-   * The id of the column that names the node through which a node's traffic goes.
+   * The ids of the columns that may name the node through which a node's traffic goes. The first that does counts.
    */
-  hubColumn: string | null;
+  hubColumns: Array<string>;
+  /**
+   * The ids of the columns that never change, which a card leaves out first.
+   */
+  constantColumns: Array<string>;
+  /**
+   * Whether a card's time has a third decimal where it needs one.
+   */
+  hasFineTimes: boolean;
 };
 
 /**
