@@ -318,7 +318,7 @@ export async function openTools(page) {
     ({ shadowRoot }) =>
       !shadowRoot
         ?.querySelector('.pane:not([hidden]) .strip-empty:not([hidden])')
-        ?.textContent?.startsWith('Preparing'),
+        ?.textContent?.startsWith('Waiting'),
   );
   const isOpen = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab[data-tools]') !== null);
   if (isOpen) return;
