@@ -158,7 +158,8 @@ fn the_wasm_engine_reports_promises_too() {
     ] {
         let code = node(&format!("setTimeout(() => void {body}, 5)"));
         let mut command = Command::new(env!("CARGO_BIN_EXE_consensus-lab"));
-        command.current_dir(folder("wasm-promises", &[("toy.js", &code), ("run.txt", "protocol toy\nrun 1s\n")]));
+        command
+            .current_dir(folder("wasm-promises", &[("toy.js", &code), ("run.txt", "protocol toy\nnodes a\nrun 1s\n")]));
         command.env(
             "CONSENSUS_LAB_QUICKJS",
             concat!(env!("CARGO_MANIFEST_DIR"), "/node_modules/quickjs-wasi/quickjs.wasm"),
