@@ -1,6 +1,7 @@
 //! Checks a caption: its events, their order and causality, what it says beside them, and its words.
 
 mod causes;
+mod cells;
 mod events;
 mod facts;
 mod phrases;
@@ -31,6 +32,7 @@ pub fn check(run: &Run, since: usize, until: usize, caption: &Caption, report: &
     let text = format!("frames {since} to {until}: {}", caption.paragraph());
     let interval = Interval { run, history: &run.history, caption, since, until, text };
     report.add(Check::Caption, &interval.text, whole(&interval));
+    cells::check(&interval, report);
     let mut are_facts_true = true;
     for event in interval.events() {
         for fact in &event.facts {
@@ -52,7 +54,8 @@ fn whole(interval: &Interval) -> Verdict {
     let caption = interval.caption;
     ensure!(caption.steps == interval.frames().len(), "it counts {} steps", caption.steps);
     ensure!(caption.since_ms as u64 == interval.history.time_ms(interval.since), "it begins at another time");
-    let headlines = interval.events().filter(|event| event.is_headline).count();
+    let headlines =
+        interval.events().filter(|event| event.is_headline).count() + usize::from(cells::are_headline(interval));
     ensure!(headlines == 1, "it has {headlines} headlines");
     let is_event = |statement: &Statement| matches!(statement, Statement::Event(_));
     ensure!(caption.statements.is_sorted_by_key(|it| !is_event(it)), "its statements do not begin with the events");

@@ -83,16 +83,16 @@ fn only_routine(interval: &Interval) -> Verdict {
 }
 
 /// A cell whose text differs between the two tables.
-struct Difference {
-    row: String,
-    column: &'static str,
-    was: String,
-    now: String,
+pub struct Difference {
+    pub row: String,
+    pub column: &'static str,
+    pub was: String,
+    pub now: String,
     /// Whether [`Statement::MoreChanged`] counts it.
     is_counted: bool,
 }
 
-fn differences(interval: &Interval) -> Vec<Difference> {
+pub fn differences(interval: &Interval) -> Vec<Difference> {
     let before = contents(interval.history.world(interval.since));
     let mut all = Vec::new();
     for (node, (status, cells)) in contents(interval.history.world(interval.until)).iter() {

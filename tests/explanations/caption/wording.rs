@@ -18,7 +18,9 @@ pub fn check(interval: &Interval, report: &mut Report) {
         return;
     }
     report.add(Check::CaptionWording, &interval.text, order(interval));
-    report.add(Check::CaptionWording, &interval.text, label(interval));
+    if !super::cells::are_headline(interval) {
+        report.add(Check::CaptionWording, &interval.text, label(interval));
+    }
     for one in &interval.caption.statements {
         report.add(Check::CaptionWording, &interval.text, statement(interval, one, &paragraph));
     }
