@@ -316,9 +316,7 @@ export async function openTools(page) {
   await until(
     page,
     ({ shadowRoot }) =>
-      !shadowRoot
-        ?.querySelector('.pane:not([hidden]) .strip-empty:not([hidden])')
-        ?.textContent?.startsWith('Waiting'),
+      !shadowRoot?.querySelector('.pane:not([hidden]) .strip-empty:not([hidden])')?.textContent?.startsWith('Waiting'),
   );
   const isOpen = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab[data-tools]') !== null);
   if (isOpen) return;
