@@ -14,6 +14,7 @@ use crate::inspector::Inspector;
 use crate::node::{ParamError, Roster};
 use crate::registry::Registration;
 use crate::system_model::SystemModel;
+use crate::view::{ColumnInfo, Row, plain};
 use crate::walker::Walker;
 
 /// A declaration without which some runs are failures. It is displayed as the line that a plug-in's author writes.
@@ -141,6 +142,11 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
     /// so a call that fails in one is no failure of the protocol.
     fn set_hypothetical(&self, _is_hypothetical: bool) -> bool {
         false
+    }
+
+    /// Says what has changed in its table. As a method, that code is linked only into modules that load protocols.
+    fn describe_changes(&self, rows: &[Row], columns: &[ColumnInfo]) -> plain::Changes {
+        plain::changes(rows, columns)
     }
 
     /// A new inspector, if it has source code.

@@ -9,7 +9,7 @@ use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde::Serialize;
 
 use super::context::{add_findings_of_run, as_notices};
-use super::files::as_script;
+use super::files::{as_script, composed};
 use super::output::{fitted, one_line, write_styled};
 use super::render::switched;
 use super::run::Run;
@@ -19,7 +19,8 @@ use super::{Context, NAME, SEED, Status, explanation, tables};
 use consensus_lab_api::erased::Erased;
 use consensus_lab_api::view::Outcome;
 use consensus_lab_engine::lab::{Explanation, swarm};
-use consensus_lab_engine::lab::{check_stories, written_tables};
+use consensus_lab_engine::lab::{check_stories, false_claims, written_tables};
+use consensus_lab_engine::scenario::lesson::{LessonRun, is_lesson, read_lesson};
 use consensus_lab_engine::scenario::{
     Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, is_stored, measure_fully, play, restore_failure,
     saved_failure, without_impossible_actions,
@@ -74,8 +75,43 @@ impl Played {
     }
 }
 
-/// Plays one file: a script, a saved run or an ITF export.
-pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
+/// Plays one file: a script, a saved run or an ITF export. A lesson has a report for each of its runs.
+pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Vec<Report> {
+    if !is_lesson(text) || saved_run::parse(text).is_some() || as_script(text).is_err() {
+        return vec![play_run(cx, run, path, text)];
+    }
+    match read_lesson(&composed(text)) {
+        Ok(lesson) => lesson.parts.iter().flatten().map(|one| play_lesson_run(cx, run, path, one)).collect(),
+        Err(error) => vec![Report::refused(path, error)],
+    }
+}
+
+/// A lesson's run may violate invariants without declaring so: its tables say what happens.
+fn play_lesson_run(cx: &Context, run: &Run, path: &Path, lesson_run: &LessonRun) -> Report {
+    let mut report = play_script(cx, run, path, &lesson_run.script, false);
+    let is_as_written = run.seed.is_none() && run.transport.is_none() && run.rules.is_none();
+    let (Ok(played), true) = (&mut report.outcome, is_as_written) else { return report };
+    if played.scenario.verdict.is_none() && played.measured.given.status != "broken" {
+        report.done = Status::Passed;
+        played.measured.is_as_declared = true;
+        played.measured.message = format!("“{}” is as its tables say", one_line(&played.scenario.title));
+        played.explanation = played.explanation.take().filter(|_| run.is_explained);
+    }
+    match false_claims(lesson_run, &played.scenario, played.seed) {
+        Ok(found) => {
+            if !found.is_empty() {
+                report.done = Status::Failed;
+                played.measured.message = format!("“{}” is not as its tables say", one_line(&played.scenario.title));
+            }
+            report.others.extend(found);
+            report.story = run.has_tables.then(|| lesson_run.script.clone());
+            report
+        }
+        Err(error) => Report::refused(path, error),
+    }
+}
+
+fn play_run(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     match saved_run::parse(text).map(|saved| saved?.replay(cx)) {
         None => match (saved_run::exported_script(cx, text), as_script(text)) {
             (Some(script), _) => play_script(cx, run, path, &script, true),

@@ -16,7 +16,7 @@ use super::{CallError, Context, Plugins, Status, args, report, trace};
 
 /// Play scenarios and check that each ends as it declares
 ///
-/// A run that was saved from the page is verified, and its shown branch is played. Of a file from --itf, the script is played.
+/// Of a lesson, each story is played, and its claims and answers are checked. A run that was saved from the page is verified, and its shown branch is played. Of a file from --itf, the script is played.
 #[derive(clap::Args)]
 pub struct Run {
     /// Scenario files, or folders of .txt files; - is the standard input
@@ -82,22 +82,24 @@ impl Run {
         let mut tally = Tally::default();
         for path in &files {
             let failure_count = plugins.failure_count();
-            let mut report = match read_text(path) {
+            let played = match read_text(path) {
                 Ok(text) => report::play_file(cx, self, path, &text),
-                Err(error) => report::Report::refused(path, error),
+                Err(error) => vec![report::Report::refused(path, error)],
             };
-            report.write_transcript(cx, self, out)?;
-            if plugins.failure_count() > failure_count {
-                report.blame_plugin();
+            for mut report in played {
+                report.write_transcript(cx, self, out)?;
+                if plugins.failure_count() > failure_count {
+                    report.blame_plugin();
+                }
+                if self.is_json {
+                    writeln!(out, "{}", report.json())?;
+                } else {
+                    write!(out, "{}", fitted(&report.line()))?;
+                }
+                out.flush()?;
+                tally.count(&report.result());
+                reports.push(report);
             }
-            if self.is_json {
-                writeln!(out, "{}", report.json())?;
-            } else {
-                write!(out, "{}", fitted(&report.line()))?;
-            }
-            out.flush()?;
-            tally.count(&report.result());
-            reports.push(report);
         }
         writeln!(out, "{}", if self.is_json { report::total_json(&tally) } else { tally.to_string() })?;
         if let Some(file) = junit {

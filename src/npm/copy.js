@@ -67,7 +67,7 @@ function shortLists(protocols) {
   const text = JSON.stringify(Object.fromEntries(results), (key, value) => (key === 'scenario' ? null : value));
   return [
     [LISTS.results, Buffer.from(text)],
-    [LISTS.tours, Buffer.from('[]')],
+    [LISTS.lessons, Buffer.from('[]')],
   ];
 }
 

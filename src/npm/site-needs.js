@@ -35,7 +35,7 @@ const LAB = ['!(only-*|consensus-lab|consensus_lab*|viewer|plugin-host).js', 'ru
 const CHECKER = ['checker/core.js', 'checker/*.wasm'];
 const PLUGINS = ['plugin-host.js', 'plugin{,-tools}/{glue.js,*.wasm,LICENSE-*}', 'runtime/plugin/*.wasm'];
 /** The lists that lead from a lab's rules to the library. */
-export const LISTS = { results: 'rule-results.json', tours: 'tours.json' };
+export const LISTS = { results: 'rule-results.json', lessons: 'lessons.json' };
 export const SCENARIO_LIST = 'scenarios.json';
 const LIBRARY = ['viewer.js', SCENARIO_LIST, ...Object.values(LISTS), 'scenarios/*/*.txt', 'stories/*/*.json'];
 /** @type {Needs} */
@@ -90,7 +90,8 @@ function needsOfScript(script, { transport, hasPlugin }, { protocols, plugins })
     new RegExp(`^[ \\t]*${head}[ \\t]+([\\w-]+)`, 'm').exec(script)?.[1];
   const protocol = wordAfter('protocol');
   if (/^\s*[[{]/.test(script)) return { patterns: [...LAB, 'wasm/trace/*.wasm'] };
-  if (protocol === undefined) return EVERYTHING;
+  // Each story of a lesson may have another protocol.
+  if (protocol === undefined || /^[ \t]*story\b/m.test(script)) return EVERYTHING;
   const own = protocols.filter(({ card }) => card.key === protocol);
   if (own.length === 0) {
     const isPlugin = hasPlugin || plugins.some(({ key }) => key === protocol);

@@ -77,6 +77,16 @@ macro_rules! export_core {
             shown(&if const { $reads_scripts } { scenario::syntax::parse_script(script) } else { Default::default() })
         }
 
+        /// A lesson's runs, and the prompts of their tables. Their scripts are not validated.
+        #[wasm_bindgen(js_name = readLesson, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn read_lesson(text: &str) -> Result<JsValue, JsValue> {
+            if const { !$reads_scripts } {
+                return Ok(JsValue::NULL);
+            }
+            let lesson = scenario::lesson::read_lesson(&composed(text));
+            lesson.map(|lesson| shown(&lesson)).map_err(|error| script_error($registry, text, &error))
+        }
+
         /// An action as data. It is not validated.
         #[wasm_bindgen(js_name = parseAction, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn parse_action(line: &str) -> JsValue {

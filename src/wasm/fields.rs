@@ -158,7 +158,6 @@ pub fn script_edit(edit: JsValue) -> Option<Edit> {
         "comment" => Edit::Comment(given.text("text")),
         "rules-off" => Edit::RulesOff(given.texts("ids")),
         "broken-story" => Edit::BrokenStory(given.texts("ids")),
-        "fix" => Edit::Fix(given.texts("ids")),
         _ => return None,
     })
 }

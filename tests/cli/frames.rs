@@ -127,3 +127,10 @@ fn a_card_has_exact_times_the_line_to_a_named_leader_and_the_columns_that_change
         lines(&svg) > lines(&rendered("--as svg --at end", &frames.replace(r#""leader": "a""#, r#""leader": "x""#)))
     );
 }
+
+#[test]
+fn a_partition_that_follows_another_is_a_change() {
+    let frames = r#"{"nodes": {"a": {}, "b": {}, "c": {}}} {"sides": [["a"]]} {"sides": [["b"]]} {"sides": []}"#;
+    let text = rendered("--as markdown", frames);
+    assert_eq!(headlines(&text)[1..], ["The network splits", "The partition changes", "The network heals"]);
+}

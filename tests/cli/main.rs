@@ -13,6 +13,7 @@ mod histories;
 mod inputs;
 mod invariants;
 mod language;
+mod lessons;
 mod linearizable;
 mod ordinary_js;
 mod other_files;

@@ -1,19 +1,24 @@
-// The courses as a whole: their addresses, their order, their cast and their words. tours.test.mjs plays the lessons.
+// The courses as a whole: their addresses, their order, their cast and their words. lessons.test.mjs plays the lessons.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { chapterIndex, findTour, guideAddress, isGuideAddress, splitAddress } from '../../www/lab/run/address.js';
-import { lessonNumber } from '../../www/lab/text/lessons.js';
+import {
+  cardNamed,
+  cardsOf,
+  findLesson,
+  isLessonAddress,
+  lessonAddress,
+  splitAddress,
+} from '../../www/lab/run/lessons/address.js';
+import { FORMER_CHAPTERS } from '../../www/lab/run/lessons/former-chapters.js';
 import { courseHtml } from '../../xtask/build/course.mjs';
-import { allMissions } from '../../xtask/build/missions.mjs';
+import { allLessons, lessonNumber } from '../../xtask/build/lessons.mjs';
 import { allScenarios } from '../../xtask/build/scenarios.mjs';
-import { allTours, readTour } from '../../xtask/build/tours.mjs';
 import { publishedAddresses } from '../support/addresses.mjs';
 
-const [tours, missions] = [allTours(), allMissions()];
+const lessons = allLessons();
 const courses = ['Raft', 'Paxos', 'Two-phase commit'];
-const lessonsOf = (course) => tours.filter((tour) => tour.course === course);
+const lessonsOf = (course) => lessons.filter((lesson) => lesson.course === course);
 const CAST = ['Michel', 'Jean-Pierre', 'Aïcha', 'Inès', 'Tom'];
 /** Words that a newcomer does not know. A course that uses one must teach it, like every word that it sets in bold. */
 const JARGON = `node log leader follower candidate term majority entry commit client heartbeat index cluster invariant
@@ -21,58 +26,59 @@ const JARGON = `node log leader follower candidate term majority entry commit cl
 /** What the shorter courses take for granted. */
 const BASICS = ['node', 'log', 'majority'];
 
-/** What an address opens, as tests/data/lists/addresses.txt writes it. */
-function opened(address) {
-  const { id, chapter } = splitAddress(address.slice(1));
-  if (missions.some((mission) => mission.id === id)) return 'mission';
-  const tour = findTour(tours, id);
-  return tour?.chapters[chapterIndex(tour, chapter)].scenario;
+/** The lines of each table of a lesson, up to the next one. */
+const tablesOf = ({ text }) => text.split(/^(?=table )/m).slice(1);
+/** What follows these keywords, without the claims of an answer. */
+const wordsOf = (table, keywords) =>
+  [...table.matchAll(new RegExp(`^(?:${keywords}) ([^|\n]*)`, 'gm'))].map(([, words]) => words.trim()).join(' ');
+
+function cardAt(name) {
+  const { id, card } = splitAddress(name);
+  const lesson = findLesson(lessons, id);
+  return { lesson, card: cardNamed(lesson, card) };
 }
 
-test('every published address opens what it always has, and every address is published', () => {
+test('every published address opens what it always has, and the last card of every part is published', () => {
   const published = publishedAddresses();
+  const opened = (address) => {
+    const { lesson, card } = cardAt(address.slice(1));
+    return wordsOf(tablesOf(lesson)[cardsOf(lesson).indexOf(card)], 'table');
+  };
   assert.deepEqual(
     published.map(({ address }) => ({ address, opens: opened(address) })),
     published,
   );
-  const current = [
-    ...tours.flatMap(({ id, chapters }) => chapters.map((_, at) => guideAddress(id, at))),
-    ...missions.map(({ id }) => guideAddress(id)),
-  ];
-  assert.equal(new Set(current).size, current.length, 'a tour and a mission have the same id');
+  const current = lessons.flatMap(({ id, cards }) =>
+    cards.map((count, part) => lessonAddress(id, `${part + 1}.${count}`)),
+  );
   const unlisted = current.filter((address) => !published.some((one) => one.address === address));
   assert.deepEqual(unlisted, [], 'add these to tests/data/lists/addresses.txt');
-  assert.ok(current.every(isGuideAddress));
+  assert.ok(current.every(isLessonAddress));
   assert.deepEqual(
-    allScenarios().filter(({ id }) => isGuideAddress(`#${id}`)),
+    allScenarios().filter(({ id }) => isLessonAddress(`#${id}`)),
     [],
   );
 });
 
-test('a chapter is counted from 1, and one that does not exist is an error', () => {
-  const indexOf = (name) => {
-    const { id, chapter } = splitAddress(name);
-    return chapterIndex(findTour(tours, id), chapter);
-  };
-  const names = ['raft/4-one-vote-each', 'raft/4-one-vote-each/', '4-one-vote-each/1', '2pc/1-all-or-nothing/3'];
-  assert.deepEqual(names.map(indexOf), [0, 0, 0, 2]);
-  for (const chapter of ['0', '8', '-1', '1.5', '2/3', 'two'])
-    assert.throws(() => indexOf(`raft/4-one-vote-each/${chapter}`), /has no chapter “.+”: expected 1 to 7\./);
+test('an address names a card, or a former chapter, and one that does not exist is an error', () => {
+  const names = ['raft/4-one-vote-each', 'raft/4-one-vote-each/', '4-one-vote-each/2.2', 'raft/4-one-vote-each/3'];
+  assert.deepEqual(
+    [...names, 'raft/10-the-talk/26'].map((name) => cardAt(name).card),
+    ['1.1', '1.1', '2.2', '2.1', '26.1'],
+  );
+  for (const card of ['0', '8', '-1', '1.50', '9.1', '2/3', 'two'])
+    assert.throws(() => cardAt(`raft/4-one-vote-each/${card}`), /has no card “.+”: expected 1\.1 to 3\.\d\./);
+  for (const [id, { results }] of Object.entries(FORMER_CHAPTERS))
+    for (const card of results.split(' ')) assert.equal(cardAt(`${id}/${card}`).card, card);
 });
 
 test('the courses come first, and each lesson has its number, its subject and a question', () => {
-  const lessons = courses.flatMap(lessonsOf);
-  assert.deepEqual(tours.slice(0, lessons.length), lessons);
-  for (const [at, { id, next, about, chapters }] of lessons.entries()) {
-    assert.equal(next, tours[at + 1].id, id);
-    assert.ok(about !== '' && chapters.some(({ ask }) => ask !== ''), id);
-  }
+  const inCourses = courses.flatMap(lessonsOf);
+  assert.deepEqual(lessons.slice(0, inCourses.length), inCourses);
+  for (const { id, about } of inCourses) assert.notEqual(about, '', id);
   for (const course of courses)
-    for (const [at, lesson] of lessonsOf(course).entries()) assert.equal(lessonNumber(lesson), at + 1, lesson.id);
-});
-
-test('every lesson outside the courses has a question too', () => {
-  const silent = tours.filter(({ level, chapters }) => level !== 'talk' && chapters.every(({ ask }) => ask === ''));
+    for (const [at, { id }] of lessonsOf(course).entries()) assert.equal(lessonNumber(id), at + 1, id);
+  const silent = lessons.filter(({ level, text }) => level !== 'talk' && !/^question /m.test(text));
   assert.deepEqual(
     silent.map(({ id }) => id),
     [],
@@ -80,20 +86,19 @@ test('every lesson outside the courses has a question too', () => {
 });
 
 test('every run of the Raft course has the same cast, in the same order', () => {
-  for (const { scenario } of lessonsOf('Raft').flatMap(({ chapters }) => chapters)) {
-    const script = readFileSync(new URL(`../scenarios/${scenario}.txt`, import.meta.url), 'utf8');
-    const nodes = [...script.matchAll(/^nodes +(.+)|spawn (\S+)/gm)].flatMap(([, all, one]) => (all ?? one).split(' '));
-    assert.deepEqual(nodes, CAST.slice(0, nodes.length), scenario);
+  for (const story of lessonsOf('Raft').flatMap(({ text }) => text.split(/^story /m).slice(1))) {
+    const names = [...story.matchAll(/^nodes +(.+)|^at .*spawn (\S+)/gm)];
+    const nodes = names.flatMap(([, all, one]) => (all ?? one).split(' '));
+    assert.deepEqual(nodes, CAST.slice(0, nodes.length), story);
   }
 });
 
-/** The words that a course uses on a screen before the one that sets them in bold. */
-function untaught(lessons, known = []) {
-  const screens = lessons.flatMap(({ chapters }) =>
-    chapters.flatMap(({ title, text, button, ask, choices, result, say }) => [
-      [title, text, button, ask, ...choices.flatMap(({ label, why }) => [label, why])].join(' '),
-      `${result} ${say}`,
-    ]),
+/** The words that a course uses on a card before the one that sets them in bold. A prompt is seen with the card before it. */
+function untaught(course, known = []) {
+  const screens = course.flatMap((lesson) =>
+    tablesOf(lesson).map((table, index, all) =>
+      [wordsOf(table, 'table|text|why'), wordsOf(all[index + 1] ?? '', 'question|right|wrong|try')].join(' '),
+    ),
   );
   const stemOf = (word) => word.toLowerCase().replace(/(ies|ied|ted|s|y)$/, '');
   const boldIn = (screen) => [...screen.matchAll(/\*\*(.+?)\*\*/g)].map(([, word]) => stemOf(word));
@@ -108,40 +113,34 @@ function untaught(lessons, known = []) {
 test('no course uses a word before it has taught it', () => {
   for (const course of courses)
     assert.deepEqual(untaught(lessonsOf(course), course === 'Raft' ? [] : BASICS), [], course);
-  const hasty = readTour('a/1-b', 'chapter a/c\ntext It votes in a quorum.\nchapter a/c\ntext A **vote** is a yes.');
-  assert.deepEqual(untaught([hasty]), ['quorum', 'vote']);
+  const text = 'lesson A\ntable One\ntext It votes in a quorum.\ntable Two\ntext A **vote** is a yes.';
+  assert.deepEqual(untaught([{ text }]), ['quorum', 'vote']);
 });
 
-test('an incomplete question is rejected', () => {
-  for (const [lines, message] of [
-    ['ask Who?\nright a | role a is leader\ntry play until 1s', /needs these lines/],
-    ['right a | x\nwrong b | y | Because.\ntry play until 1s', /needs these lines/],
-    ['ask Who?\nwrong b | role b is leader', /why it is wrong” in line 3/],
-    ['ask Who?\nright a | x\nright b | y', /Repeated keyword in line 4/],
-  ])
-    assert.throws(() => readTour('a/1-b', `chapter a/c\n${lines}`), message);
-});
-
-test('the contents page links to every tour and mission, and has an address for each course', () => {
+test('the contents page links to every lesson, and has an address for each course', () => {
   const html = courseHtml();
-  for (const { id } of [...tours, ...missions]) assert.ok(html.includes(`href="./#${id}"`), id);
+  for (const { id } of lessons) assert.ok(html.includes(`href="./#${id}"`), id);
   for (const key of ['raft', 'paxos', '2pc']) assert.equal(html.split(` id="${key}"`).length, 2, key);
 });
 
 test('a lesson states each rule before it replays with it, and sums up at its end', () => {
-  for (const { id, summary, chapters } of courses.flatMap(lessonsOf)) {
-    assert.notEqual(summary, '', id);
-    for (const { title, text, ask, tries } of chapters)
-      if (ask === '' && tries.some((line) => /^(rule|ladder) /.test(line))) assert.match(text, /rule(:| is)/, title);
+  for (const lesson of courses.flatMap(lessonsOf)) {
+    assert.match(lesson.text, /^summary /m, lesson.id);
+    for (const [index, table] of tablesOf(lesson).entries())
+      if (/^replay \S/m.test(table) && !/^question /m.test(tablesOf(lesson)[index + 1]))
+        assert.match(wordsOf(table, 'table|text'), /rule(:| is)/, wordsOf(table, 'table'));
   }
 });
 
 test('always picking the first answer, or the last, is right at most half the time', () => {
-  for (const lessons of [lessonsOf('Raft'), tours]) {
-    const questions = lessons.flatMap(({ chapters }) => chapters).filter(({ ask }) => ask !== '');
+  for (const some of [lessonsOf('Raft'), lessons]) {
+    const questions = some
+      .flatMap(tablesOf)
+      .map((table) => table.match(/^(right|wrong)\b/gm))
+      .filter(Boolean);
     for (const place of [0, -1])
       assert.ok(
-        2 * questions.filter(({ choices }) => choices.at(place).isRight).length <= questions.length,
+        2 * questions.filter((answers) => answers.at(place) === 'right').length <= questions.length,
         `${place}`,
       );
   }

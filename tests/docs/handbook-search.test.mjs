@@ -40,6 +40,13 @@ for (const [question, address] of [
 
 test('the id of a rule finds its reference', () => assertFinds('pre_vote', 'reference/raft.html#stable-leadership'));
 
+test('a single digit counts as a word', () => {
+  for (const digit of [7, 8]) {
+    const figures = search(`Figure ${digit}`).filter(({ url }) => url.hash.startsWith('#figure-'));
+    assert.equal(figures[0].url.hash.split('-')[1], String(digit));
+  }
+});
+
 test('the words of a figure’s tables find its section', () =>
   assertFinds('suspended virtual machine', 'raft-reads.html#leases'));
 

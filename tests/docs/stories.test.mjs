@@ -12,11 +12,11 @@ import { brokenScript } from '../../www/page/library/broken-script.js';
 import { FORMER_STORIES } from '../../www/page/runs/routes.js';
 import { replayWith } from '../../www/lab/run/saved/replay.js';
 import { allScenarios } from '../../xtask/build/scenarios.mjs';
-import { allTours } from '../../xtask/build/tours.mjs';
+import { allLessons } from '../../xtask/build/lessons.mjs';
 import { openLab } from '../support/core.mjs';
 
 const listed = allScenarios();
-const tours = allTours();
+const lessons = allLessons();
 const { editScript } = await openLab('protocol raft\nnodes a');
 
 async function play(script) {
@@ -109,9 +109,9 @@ test('the link of a broken story has its tables, and other rules have none', asy
 
 test('the tabs list stories and lessons, and only a search finds another scenario', () => {
   const setup = { protocol: cards[0], protocols: cards, rules: [] };
-  const groups = groupsOf({ ...emptyCatalog(), listed, tours }, setup, [], []);
+  const groups = groupsOf({ ...emptyCatalog(), listed, lessons }, setup, [], []);
   const ids = (query, tab) => filterGroups(groups, query, tab).flatMap(({ entries }) => entries.map(({ id }) => id));
-  const onTabs = ['stories', 'tours', 'protocols', 'runs'].flatMap((tab) => ids('', tab));
+  const onTabs = ['stories', 'lessons', 'protocols', 'runs'].flatMap((tab) => ids('', tab));
   for (const { id, story } of listed) assert.equal(onTabs.includes(id), story !== undefined, id);
   assert.ok(ids('2pc ask peers').includes('2pc/r-ask-peers'));
 });
@@ -151,11 +151,11 @@ test('each of WaterCraft’s fourteen rules is named by a story that fails witho
 
 test('a search for a topic finds its story first, and once', () => {
   const setup = { protocol: cards[0], protocols: cards, rules: [] };
-  const groups = groupsOf({ ...emptyCatalog(), listed, tours, homes: ['raft'] }, setup, [], []);
+  const groups = groupsOf({ ...emptyCatalog(), listed, lessons, homes: ['raft'] }, setup, [], []);
   const wanted = {
     'peer table': 'itchain/story-peer-tables',
     'real time': 'real-time raft',
-    talk: 'tour raft/10-the-talk',
+    talk: 'lesson raft/10-the-talk',
     'joining networks': 'watercraft/story-networks-join',
     'fourteen rules': 'watercraft/story-group',
     'rule 11': 'watercraft/story-keep-first',
@@ -186,13 +186,7 @@ test('a search for a topic finds its story first, and once', () => {
   assert.deepEqual(Object.fromEntries(Object.keys(wanted).map(firstHit)), wanted);
 });
 
-test('the talk has each of its scenes once', () => {
-  const { chapters } = tours.find(({ level }) => level === 'talk');
-  assert.deepEqual(
-    chapters.map(({ scenario }) => scenario).sort(),
-    listed
-      .map(({ id }) => id)
-      .filter((id) => id.startsWith('raft/a-'))
-      .sort(),
-  );
+test('the talk has a scene for each of its scenarios', () => {
+  const { cards } = lessons.find(({ level }) => level === 'talk');
+  assert.equal(cards.length, listed.filter(({ id }) => id.startsWith('raft/a-')).length);
 });

@@ -58,6 +58,7 @@ fn a_write_whose_leader_crashes_is_unknown_until_a_log_decides_it() {
 fn a_read_shows_its_value_and_a_node_that_is_down_refuses() {
     let lab = played(&format!("{RAFT}at 2s read x at B\nat 3s crash E\nat 3s write x=2 to E\nrun 4s"));
     assert_eq!(line(&*lab, 4_000), "x=1 stored, read x 1, x=2 refused");
+    assert_eq!(line_since(&*lab, 2_900, 4_000), "x=1 stored, read x 1, x=2 refused at E*");
 }
 
 #[test]

@@ -70,13 +70,6 @@ impl Sample {
         Self { run: Run::play(script, scenario, &mut *lab), lab }
     }
 
-    /// The lab's current branch, which the audit replays from its exported script.
-    pub fn of_branch(registry: &Registry, mut lab: Box<dyn Lab>) -> Self {
-        let script = lab.script();
-        let scenario = read_with(registry, &script, None).expect("an exported script is valid");
-        Self { run: Run::play(&script, scenario, &mut *lab), lab }
-    }
-
     /// The explanation of the latest failure at or before a frame.
     pub fn explain(&self, frame: usize) -> Explanation {
         let explanation = self.lab.explainer(frame).and_then(|mut explainer| explainer.advance(usize::MAX));

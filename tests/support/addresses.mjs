@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 
-/** @returns {{address: string, opens: string}[]} `opens` is a chapter's scenario, or "mission" */
+/** @returns {{address: string, opens: string}[]} `opens` is the headline of its card */
 export function publishedAddresses() {
   const text = readFileSync(new URL('../data/lists/addresses.txt', import.meta.url), 'utf8');
-  return [...text.matchAll(/^(#\w\S*) +(\S+)/gm)].map(([, address, opens]) => ({ address, opens }));
+  return [...text.matchAll(/^(#\w\S*) +(.+)/gm)].map(([, address, opens]) => ({ address, opens }));
 }

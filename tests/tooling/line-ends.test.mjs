@@ -10,16 +10,14 @@ import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { allMissions } from '../../xtask/build/missions.mjs';
+import { allLessons } from '../../xtask/build/lessons.mjs';
 import { allRuleResults } from '../../xtask/build/rule-results.mjs';
 import { allScenarios } from '../../xtask/build/scenarios.mjs';
-import { CHECKS, allTours, readTour } from '../../xtask/build/tours.mjs';
 import { DOCS, chapters, renderChapter } from '../../xtask/docs/chapters.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 
 const READERS = {
-  tours: () => allTours().map((tour) => ({ tour, checks: tour.chapters.map((chapter) => CHECKS.get(chapter)) })),
-  missions: allMissions,
+  lessons: allLessons,
   scenarios: allScenarios,
   'tables of counterexamples': allRuleResults,
   chapters() {
@@ -43,24 +41,6 @@ for (const [name, read] of Object.entries(READERS)) {
     }
   });
 }
-
-test('no line of a tour is dropped silently', () => {
-  for (const [text, message] of [
-    ['chapter a/c\ntext one\n  two\nsees more', /Unknown keyword in line 4 /],
-    ['chapter a/c\nstray', /Unknown keyword in line 2 /],
-    ['chapter a/c\ntitle', /Missing value in line 2 /],
-    ['  tour x', /continues nothing in line 1 /],
-    ['chapter a/c\ntext one\n\n  two', /continues nothing in line 4 /],
-    ['chapter a/c\ntext one\n# why\n  two', /continues nothing in line 4 /],
-    ['chapter a/c\ntext one\ntext two', /Repeated keyword in line 3 /],
-    ['chapter a/c\ntext one\ncheck x\ncheck y', /Repeated keyword in line 4 /],
-    ['minutes five', /whole number in line 1 /],
-    ['level easy', /first, regular, deep, talk in line 1 /],
-  ]) {
-    assert.throws(() => readTour('a/b', text), message);
-    assert.throws(() => readTour('a/b', text.replaceAll('\n', '\r\n')), message);
-  }
-});
 
 test('a checkout with core.autocrlf, as on Windows, has the repository’s bytes', (t) => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-crlf-'));

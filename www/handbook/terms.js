@@ -80,6 +80,6 @@ export function stemOf(word) {
  */
 export function keywordsOf(query) {
   const words = wordsOf(query);
-  const keywords = words.filter((word) => word.length > 1 && !STOP_WORDS.has(word));
+  const keywords = words.filter((word) => (word.length > 1 || /\d/.test(word)) && !STOP_WORDS.has(word));
   return keywords.length > 0 ? keywords : words;
 }

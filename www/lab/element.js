@@ -317,7 +317,7 @@ export class ConsensusLab extends withProperties(Base) {
     return opening;
   }
 
-  /** Whether the attributes alone determine the run. Links, saved runs, tours and custom cores are resolved later. */
+  /** Whether the attributes alone determine the run. Links, saved runs, lessons and custom cores are resolved later. */
   #isPlain() {
     return this.hash !== 'own' && !this.#past && !this.#opener && !this.tour && !this.core && !this.plugin;
   }

@@ -18,7 +18,7 @@ export function createLooks({ theme, size }, shown) {
     document.documentElement.dataset['theme'] = theme.value;
     if (theme.value === '') shown().removeAttribute('theme');
     else shown().setAttribute('theme', theme.value);
-    shown().toggleAttribute('large', size.value === 'large' || shown().hasAttribute('data-present'));
+    shown().toggleAttribute('large', size.value === 'large');
   }
   theme.value = document.documentElement.dataset['theme'] ?? '';
   theme.addEventListener('change', () => {

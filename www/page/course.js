@@ -2,39 +2,34 @@
  * Adds the reader's progress to the contents page, which xtask/build/course.mjs writes. The page works without it.
  */
 
-import { chaptersDone, starsWon } from './guides/guide-progress.js';
-import { guideAddress } from '../lab/run/address.js';
-import { starWords } from '../lab/text/missions.js';
+import { cardToOpen, placeToContinue, progressIn, progressWords } from './lessons/progress.js';
+import { cardsOf, lessonAddress } from '../lab/run/lessons/address.js';
+import { starWords } from '../lab/text/goals.js';
 
 /** @param {ParentNode} within @param {string} selector */
 const all = (within, selector) => /** @type {HTMLElement[]} */ ([...within.querySelectorAll(selector)]);
 
 /** @param {HTMLElement} item */
-function progressOf({ dataset: { tour: id = '', edition, chapters } }) {
-  const done = chaptersDone({ id, edition: Number(edition) });
-  const left = Array.from({ length: Number(chapters) }, (_, at) => at).filter((at) => !done.includes(at));
-  return { id, left, done: Number(chapters) - left.length, total: Number(chapters) };
-}
-
-/** @param {HTMLElement} item @param {string} words */
-const setProgress = (item, words) => item.querySelector('.progress')?.replaceChildren(words);
+const idOf = (item) => item.dataset['lesson'] ?? '';
 
 function draw() {
-  for (const item of all(document, '[data-tour]')) {
-    const { done, total } = progressOf(item);
-    item.classList.toggle('is-done', done === total);
-    setProgress(item, done === 0 ? '' : done === total ? 'Done' : `${done} of ${total} done`);
-  }
-  for (const item of all(document, '[data-mission]')) {
-    const stars = starsWon(item.dataset['mission'] ?? '');
-    setProgress(item, stars === 0 ? '' : starWords(stars));
+  for (const item of all(document, '[data-lesson]')) {
+    const id = idOf(item);
+    const { isDone, stars } = progressIn(id);
+    const cards = cardsOf({ cards: item.dataset['cards']?.split(' ').map(Number) ?? [] });
+    item.classList.toggle('is-done', isDone);
+    item
+      .querySelector('.progress')
+      ?.replaceChildren(...[stars > 0 ? starWords(stars) : progressWords(id, cards)].filter(Boolean));
+    item.querySelector('.name')?.setAttribute('href', `./${lessonAddress(id, cardToOpen(id))}`);
   }
   for (const start of all(document, '.start')) {
-    const lessons = all(start.closest('section') ?? start, '[data-tour]').map(progressOf);
-    const next = lessons.find(({ left }) => left.length > 0);
-    const isBegun = lessons.some(({ done }) => done > 0);
+    const section = start.closest('section') ?? start;
+    const ids = all(section, '[data-lesson]').map(idOf);
+    const next = placeToContinue(ids);
+    const isBegun = section.querySelector('.progress:not(:empty)') !== null;
     start.textContent = !isBegun ? 'Start' : next ? 'Continue' : 'Start again';
-    start.setAttribute('href', `./${guideAddress((next ?? lessons[0])?.id ?? '', next?.left[0])}`);
+    start.setAttribute('href', `./${lessonAddress(next?.id ?? ids[0] ?? '', next?.card)}`);
   }
 }
 

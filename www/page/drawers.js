@@ -9,12 +9,12 @@ import { inRun } from './in-run.js';
 import { createPlugins } from './plugin/plugins.js';
 import { showsTrace } from '../lab/element/scene.js';
 import { ownPlugin } from '../lab/run/plugin-code.js';
-import { sendCommand } from '../lab/view/guide.js';
+import { sendCommand } from '../lab/view/send-command.js';
 
 /** @typedef {ReturnType<typeof import('./editor/draft.js').loadDraft>} Draft */
 /**
  * @typedef {Pick<import('./lab-page.js').Parts, 'runs' | 'navigation' | 'editor'> &
- *   Pick<Parameters<typeof createChecking>[0], 'takeMission' | 'copyLink' | 'notify'>} Page
+ *   Pick<Parameters<typeof createChecking>[0], 'takeAsLesson' | 'copyLink' | 'notify'>} Page
  */
 
 /** @param {import('./runs/runs.js').Runs} runs @param {Draft} draft @param {(words: string) => void} warn */
@@ -42,7 +42,7 @@ export class Drawers {
 
   /** @param {Page} page @param {Draft} draft */
   constructor(page, draft) {
-    const { runs, navigation, takeMission, copyLink, notify } = page;
+    const { runs, navigation, takeAsLesson, copyLink, notify } = page;
     this.#page = page;
     this.#draft = draft;
     const shown = () => runs.shown().element;
@@ -51,7 +51,7 @@ export class Drawers {
       shown,
       run: (script) => navigation.openOwn(script),
       runToFailure: (script) => navigation.openAtFailure(script),
-      takeMission,
+      takeAsLesson,
       copyLink,
       notify,
     });
@@ -60,7 +60,7 @@ export class Drawers {
       shownRun: runs.shown,
       run: (script, plugin, past) => navigation.openOwn(script, { plugin, past: past ?? null }),
       runToFailure: (script, plugin) => navigation.openAtFailure(script, plugin),
-      hasRoom: () => !this.#isInUse() && !runs.shown().guide && !readCoreQuery(location.href, 'sources').core,
+      hasRoom: () => !this.#isInUse() && !runs.shown().lesson && !readCoreQuery(location.href, 'sources').core,
       onOpen: () => this.#isInUse() && sendCommand(shown(), { do: 'tools', isOpen: false }),
       showError: (message) => this.showError(message),
     });
@@ -90,9 +90,9 @@ export class Drawers {
   async openDraft({ kind, text, from }) {
     if (kind === 'protocol') return this.plugins.openDraft({ js: text, from });
     const { runs, navigation, editor } = this.#page;
-    const { element, guide } = runs.shown();
+    const { element, lesson } = runs.shown();
     this.plugins.close();
-    if (element.lab && !guide && !showsTrace(element.lab)) {
+    if (element.lab && !lesson && !showsTrace(element.lab)) {
       await sendCommand(element, { do: 'tool', tool: 'script' });
       return editor.put(text);
     }
@@ -124,7 +124,7 @@ export class Drawers {
     const { editor, runs } = this.#page;
     const run = runs.shown();
     const { tool } = run.element.dataset;
-    byId('tools').ariaExpanded = String(tool !== undefined && !run.guide);
+    byId('tools').ariaExpanded = String(tool !== undefined);
     if (editor.isOpen() !== (tool === 'script')) editor.open(tool === 'script');
     this.checking.open(tool === 'rules');
   }

@@ -1,4 +1,4 @@
-/** The parts of the page that move into the slots of whichever run is shown: the model checker, and the ways to another run. */
+/** The parts of the page that move into the slots of whichever run is shown: the model checker, a lesson's links, and the ways to another run. */
 
 import { byId } from './by-id.js';
 
@@ -14,6 +14,8 @@ export const inRun = {
   stored: part('home-continue'),
   other: part('story-other'),
   undo: part('undo-again'),
+  contents: part('lesson-contents'),
+  present: part('lesson-present'),
 };
 
 /** The part that had the focus when its run was replaced. @type {HTMLElement | undefined} */

@@ -10,7 +10,9 @@ import { migrateDrafts } from './storage/drafts.js';
 import { loadDraft } from './editor/draft.js';
 import { Drawers, createScriptEditor } from './drawers.js';
 import { listenToFiles, openServedRun } from './runs/files.js';
-import { leaveGuide, restart, resumeGuide, takeMission, takeSlides, takeTour } from './guides/guides.js';
+import { lessonOfGuide } from './lessons/former-guide.js';
+import { followLessons, leaveLesson, resumeLesson, takeFoundLesson, takeLesson } from './lessons/lessons.js';
+import { noteProgress } from './lessons/progress.js';
 import { createHeader, enableHeader } from './header.js';
 import { HomeScreen } from './home/index.js';
 import { loadHomes, untilFirstTable } from './home/screen.js';
@@ -28,7 +30,6 @@ import { drawSettings, listenToSettings } from './settings.js';
 import { createSharing } from './share/sharing.js';
 import { createSources } from './runs/sources.js';
 import { createStoryLinks } from './library/stories.js';
-import { listenToTurningKeys } from './guides/turning.js';
 import { provideHomes } from '../lab/run/homes.js';
 import { isLink } from '../lab/run/saved/link.js';
 import { ownPlugin } from '../lab/run/plugin-code.js';
@@ -66,24 +67,22 @@ const draft = loadDraft();
 const editor = createScriptEditor(runs, draft, warn);
 const navigation = new Navigation(runs, editor, () => void showRun());
 
-/** @type {import('./guides/guides.js').Page} */
-const guided = {
-  runs,
-  navigation,
-  catalog,
-  warn,
-  library: () => library.open('tours'),
-  present: () => void sharing.present(),
-  onDone: () => void library.fill(),
-  onMove: () => autosave.changed(),
-};
+/** @type {import('./lessons/lessons.js').Page} */
+const forLessons = { runs, navigation, catalog, warn, onList: () => void library.fill() };
 const scenario = () => plainScenario(catalog, runs.shown());
 const sharing = createSharing(
   { more: byId('share-more'), menu: byId('share-menu'), setUp: byId('set-up') },
-  { shown, scenario, notify, openSlides: () => takeSlides(guided, scenario()), restart: () => restart(guided) },
+  { shown, scenario, lesson: () => runs.shown().lesson, notify },
 );
 const drawers = new Drawers(
-  { runs, navigation, editor, notify, copyLink: sharing.copyLink, takeMission: (find) => takeMission(guided, find) },
+  {
+    runs,
+    navigation,
+    editor,
+    notify,
+    copyLink: sharing.copyLink,
+    takeAsLesson: (find) => takeFoundLesson(forLessons, find),
+  },
   draft,
 );
 const autosave = createAutosave({
@@ -99,11 +98,15 @@ const autosave = createAutosave({
   runs,
   isFirstScreen: (run) => run.scenario === FIRST_LESSON.scenario && run.element.status?.timeMs === 0,
   open: (script, isInPlace) => navigation.open(script, { isInPlace }),
-  onRestore({ scenario = null, isEdited = false, draft = null, guide = null, isPresented, isStory }, isReload) {
-    const run = Object.assign(runs.shown(), { scenario, isEdited, draft: runs.shown().draft ?? draft, guide });
+  onRestore({ scenario = null, isEdited = false, draft = null, lesson = null, guide, isPresented, isStory }, isReload) {
+    const run = Object.assign(runs.shown(), { scenario, isEdited, draft: runs.shown().draft ?? draft, lesson: null });
     setScreen(run, isStory ? 'story' : 'tools');
     history.replaceState(entryOf(run), '');
-    if (guide) void resumeGuide(guided, guide);
+    const former = guide ? lessonOfGuide(guide, run.hasWork) : null;
+    if (former?.answers) noteProgress(former.id, { answers: former.answers });
+    const place = lesson ?? former;
+    // A lesson's cards say nothing about a run that its reader has changed.
+    if (place && (place.isGoal || !run.hasWork)) resumeLesson(run, place);
     if (isPresented && isReload) shown().ready.then(sharing.resumePresenting, () => {});
   },
   onList: () => void library.fill(),
@@ -113,7 +116,7 @@ const autosave = createAutosave({
 });
 const undo = createUndo(runs);
 const home = new HomeScreen({ runs, navigation, autosave, undo, warn });
-const page = { ...guided, editor, drawers, autosave, home, undo, notify, redraw: () => void showRun() };
+const page = { ...forLessons, editor, drawers, autosave, home, undo, notify, redraw: () => void showRun() };
 const library = new LibraryMenu(page);
 const drawHeader = createHeader(runs);
 const drawStories = createStoryLinks(page);
@@ -158,19 +161,21 @@ document.addEventListener('lab-open', (event) => {
   // The run that is shown stays open, too.
   event.preventDefault();
   const { scenario, script, tour, realTime } = /** @type {CustomEvent} */ (event).detail;
-  if (tour) void takeTour(guided, tour);
+  if (tour) void takeLesson(forLessons, tour);
   else if (realTime) {
     const { element } = navigation.open(script, { scenario: OWN, plugin: ownPlugin(shown().lab?.setup) });
     element.realTime = true;
   } else if (scenario === null) drawers.checking.play(script);
   else void library.choose(scenario);
 });
-byId('tools').addEventListener('click', () => (runs.shown().guide ? leaveGuide(guided) : drawers.toggle()));
+byId('tools').addEventListener('click', () =>
+  runs.shown().lesson?.isGoal === false ? leaveLesson(forLessons) : drawers.toggle(),
+);
 byId('new-protocol').addEventListener('click', () => {
   byId('more-tools').hidePopover();
   void drawers.plugins.create();
 });
 listenToSettings(page);
 listenToFiles(page);
-listenToTurningKeys(runs.shown);
+followLessons(forLessons, { present: () => void sharing.present(), onMove: () => autosave.changed() });
 void startRouter(page).then(() => followServedScript({ ...page, retract }));

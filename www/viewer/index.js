@@ -8,8 +8,8 @@ import { followBackdrop } from './backdrop.js';
 import { renderTimeline } from './bar/timeline.js';
 import { renderPrintout } from './cards/printout.js';
 import { closeOverTime, renderOverTime, scrollTables } from './cards/strip.js';
-import { fetchCss, lazySheet } from './css.js';
 import { h, icon, setAttribute } from './dom.js';
+import { loadStyle } from './style.js';
 
 /**
  * The cards of a run. `api.d.ts` describes the public fields.
@@ -30,29 +30,6 @@ import { h, icon, setAttribute } from './dom.js';
 
 /** The build sets it. */
 const VERSION = /** @type {{CONSENSUS_LAB_VERSION?: string}} */ (globalThis).CONSENSUS_LAB_VERSION;
-
-/** The order is that of the lab's sheet. */
-const loadStyle = lazySheet(() =>
-  fetchCss(
-    import.meta.url,
-    'style/theme.css',
-    'style/base.css',
-    'style/frame.css',
-    'style/story.css',
-    'style/state.css',
-    'style/cells.css',
-    'style/table.css',
-    'style/cluster.css',
-    'style/over-time.css',
-    'style/request-line.css',
-    'style/player.css',
-    'style/menus.css',
-    'style/embed.css',
-    'style/responsive.css',
-    'style/accessibility.css',
-    'style/print.css',
-  ),
-);
 
 /** Ends the viewer of a host. @type {WeakMap<HTMLElement, AbortController>} */
 const endings = new WeakMap();

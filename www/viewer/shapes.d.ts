@@ -14,6 +14,7 @@ export type {
   CardNode as Row,
   Health,
   LogFocus,
+  Prompt,
   Ring,
   ShownRequest,
   ShownRequests,

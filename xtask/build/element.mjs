@@ -51,7 +51,7 @@ export async function buildElement() {
   await buildRuntime();
   const keys = await moduleKeys();
   await buildStoryFiles([...keys, PLUGIN].filter((key) => existsSync(moduleOf(key))));
-  const others = ['CHANGELOG.md', 'pkg/rule-results.json', 'pkg/tours.json'].map((name) => path.join(ROOT, name));
+  const others = ['CHANGELOG.md', 'pkg/rule-results.json', 'pkg/lessons.json'].map((name) => path.join(ROOT, name));
   const outputs = [path.join(PKG, 'element.js'), path.join(PKG, 'worker.js'), CHANGELOG];
   const traceGlue = path.join(folderOf(TRACE), 'glue.js');
   if (isUpToDate(outputs, [...bundleInputs(), STORIES, SCENARIOS, LIST, traceGlue, ...others])) return;

@@ -23,7 +23,7 @@ import { withPrerenderedHome } from './prerender.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
 
 const PAGE = path.join(PKG, 'page');
-const CONTENTS_INPUTS = ['pkg/tours.json', 'pkg/missions.json', 'docs/SUMMARY.md'].map((name) => path.join(ROOT, name));
+const CONTENTS_INPUTS = ['pkg/lessons.json', 'docs/SUMMARY.md'].map((name) => path.join(ROOT, name));
 const PAGE_ENTRIES = ['page/lab-page.js', 'early.js'];
 
 /**
@@ -58,24 +58,21 @@ const CHUNKS = {
     'lab/run/saved/capture-link.js',
     'lab/run/saved/capture.js',
     'lab/run/saved/record.js',
-    'lab/view/guide.js',
-    'lab/text/missions.js',
+    'lab/view/send-command.js',
+    'lab/text/goals.js',
     'page/runs/core-query.js',
     'page/storage/drafts.js',
     'runtime/indexed-db.js',
   ],
   extras: [
     'lab/element/extras.js',
-    'lab/element/tour/tour-card.js',
     'page/checker/checker.js',
     'page/checker/checker-form.js',
     'page/checker/knowledge.js',
-    'page/guides/missions.js',
     'page/plugin/search.js',
-    'page/guides/present.js',
+    'page/lessons/present.js',
     'page/editor/progress.js',
     'page/share/share.js',
-    'lab/run/guides/chapter.js',
   ],
   diagrams: ['lab/element/table/diagrams.js'],
   'rule-set': ['lab/run/rule-set.js'],
@@ -157,6 +154,12 @@ async function bundlePage() {
         .replace(TO_PKG, '../'),
     );
   await bundle({ entryPoints: [path.join(WWW, 'page', 'course.js')], outdir: PAGE });
+  await bundle({
+    format: 'iife',
+    entryPoints: [path.join(WWW, 'viewer', 'slides', 'exported.js')],
+    outfile: path.join(PAGE, 'slides.js'),
+    plugins: [moduleBesideIt({ glue: 'inside', pkg: '../' })],
+  });
   writeFileSync(path.join(PAGE, 'course.html'), courseHtml());
   // The licences must be distributed with the code.
   copyFileSync(

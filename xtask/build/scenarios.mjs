@@ -5,11 +5,10 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readText } from './files.mjs';
-import { listMissions } from './missions.mjs';
+import { listLessons } from './lessons.mjs';
 import { ROOT } from '../shell.mjs';
 import { protocolFolders } from './scenario-folders.mjs';
 import { storiesOf } from './stories.mjs';
-import { listTours } from './tours.mjs';
 
 const SCENARIOS = path.join(ROOT, 'tests', 'scenarios');
 export const LIST = path.join(ROOT, 'pkg', 'scenarios.json');
@@ -72,10 +71,9 @@ export function allScenarios() {
     );
 }
 
-/** Writes the list, and those of the tours and missions, if they have changed. */
+/** Writes the list, and that of the lessons, if they have changed. */
 export function listScenarios() {
-  listTours();
-  listMissions();
+  listLessons();
   const scenarios = allScenarios();
   const list = `${JSON.stringify(scenarios)}\n`;
   if (existsSync(LIST) && existsSync(FILES) && readFileSync(LIST, 'utf8') === list) return;

@@ -55,7 +55,7 @@ function filesInside() {
           [`${ALL}.wasm`, moduleOf(ALL)],
           ['list.json', path.join(PKG, 'scenarios.json')],
           ['rule-results.json', path.join(PKG, 'rule-results.json')],
-          ['tours.json', path.join(PKG, 'tours.json')],
+          ['lessons.json', path.join(PKG, 'lessons.json')],
         ];
         const files = await Promise.all(sources.map(async ([name, file]) => [name, await packed(file)]));
         const given = `const FILES = ${JSON.stringify(Object.fromEntries(files))};\n`;
@@ -87,7 +87,7 @@ export const WORKER = URL.createObjectURL(new Blob([WORKER_CODE], { type: 'text/
 export const SCRIPT = globalThis.document?.currentScript?.src || globalThis.location?.href;
 export const WORKER_TYPE = 'classic';
 export const SCENARIOS = new URL('inside:list.json');
-export const TOURS = new URL('inside:tours.json');
+export const LESSONS = new URL('inside:lessons.json');
 export const RULE_RESULTS = new URL('inside:rule-results.json');
 export async function prefetch() {}
 export async function fetchFile(url, signal) {

@@ -9,12 +9,12 @@ import { createShown } from '../../www/lab/element/view-state.js';
 import { coreOf, isShipped } from '../../www/lab/engine/cores.js';
 import { argumentOf, brokenStoriesOf } from '../../www/lab/engine/script-text.js';
 import { openWanted } from '../../www/lab/run/open.js';
+import { withoutUnseenColumns } from '../../www/lab/run/seen-columns.js';
 import { createViewModel } from '../../www/lab/run/view-model.js';
 import { plainTitle } from '../../www/lab/text/about.js';
 
 /** The key of the module that runs the shipped plug-ins. */
 const PLUGIN = 'plugin';
-const ROLE_TONES = ['leader', 'follower', 'candidate', 'joining'];
 /** A reader who has only just arrived. */
 const VIEW = /** @type {const} */ ({
   unit: 'key',
@@ -29,27 +29,6 @@ const VIEW = /** @type {const} */ ({
 });
 
 globalThis.fetch = async (url) => new Response(readFileSync(new URL(String(url))));
-
-/**
- * The viewer has no menu of columns, and those that a card does not show are most of its bytes. The picture reads the term,
- * and finds a node's role and its violation among all its cells.
- * @template {import('../../www/viewer/cards/card.js').Card} Card
- * @param {Card} card
- * @returns {Card}
- */
-function withoutUnseenColumns(card) {
-  const isSeen = (/** @type {number} */ index) =>
-    card.shown.some((shown) => shown.index === index) ||
-    ['term', 'role'].includes(card.columns[index]?.kind ?? '') ||
-    card.rows.some(({ cells }) => cells[index]?.isFailed || ROLE_TONES.includes(cells[index]?.tone ?? ''));
-  const kept = [...card.columns.keys()].filter(isSeen);
-  return {
-    ...card,
-    columns: kept.map((index) => card.columns[index]),
-    shown: card.shown.map((shown) => ({ ...shown, index: kept.indexOf(shown.index) })),
-    rows: card.rows.map((row) => ({ ...row, cells: row.cells.filter((_, index) => kept.includes(index)) })),
-  };
-}
 
 /**
  * The cards of a script's own tables.
@@ -80,7 +59,7 @@ async function storyDeck(text, rules) {
   lab.seek(written[0]?.frame ?? 0);
   const look = /** @type {any} */ ({ tab: 'over-time', controls: 'mini', wanted });
   const shown = createShown(
-    { ...opened, isPlaced: false, wanted, written, stops: [], chapter: undefined, own: null },
+    { ...opened, isPlaced: false, wanted, written, stops: [], lesson: undefined, own: null },
     look,
   );
   shown.written = written;

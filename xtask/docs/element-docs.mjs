@@ -205,7 +205,7 @@ export function manifest() {
     })),
     slots: [
       { name: '', description: 'Fallback content, shown until the lab has loaded and without JavaScript.' },
-      { name: 'guide', description: 'Content of the host page, shown beside the run.' },
+      { name: 'guide', description: 'Content of the host page, shown above the run.' },
     ],
     cssProperties: STYLES.map(({ name, words }) => ({ name, description: words })),
     cssParts: PARTS.map((name) => ({ name })),

@@ -1,4 +1,4 @@
-// Turns the handbook's links to scenarios, tours and missions into addresses in the lab page.
+// Turns the handbook's links to scenarios and lessons into addresses in the lab page.
 
 import path from 'node:path';
 import { writeLink } from '../../www/lab/run/saved/link.js';
@@ -15,7 +15,7 @@ const NORMAL_RUN = 'handbook/figure-2/normal.txt';
  * @returns {Promise<string>} the query and fragment with which the lab page opens the file; empty if it cannot
  */
 export async function placeInLab(file) {
-  const scenario = /^\.\.\/tests\/scenarios\/(?!script\/)(\w+\/[^/]+)\.(txt|tour|mission)$/.exec(file)?.[1];
+  const scenario = /^\.\.\/tests\/scenarios\/(?!script\/)(\w+\/[^/]+)\.(txt|lesson)$/.exec(file)?.[1];
   if (scenario) return `#${scenario}`;
   if (file.startsWith('../www/course.html')) return file.slice('../www/'.length);
   if (path.posix.dirname(file) !== path.posix.dirname(PLUGIN)) return '';

@@ -46,7 +46,7 @@ const NEEDS = {
   // The test program that checks the explanations of Go failures.
   auditor: ['program'],
   handbook: ['program', 'packages'],
-  // The lists of scenarios and tours, and the modules that are needed.
+  // The lists of scenarios and lessons, and the modules that are needed.
   lists: ['target'],
   // The bundles of `consensus-lab/step`, `/runtime` and `/group`. A step module implies them.
   runtime: ['lists', 'packages'],

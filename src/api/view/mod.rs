@@ -11,6 +11,7 @@ mod formats;
 mod frame;
 mod health;
 mod phrase;
+pub mod plain;
 mod request;
 mod role;
 mod runtime;

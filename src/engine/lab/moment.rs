@@ -1,4 +1,4 @@
-//! Moments: the names by which the element, tours and `render` refer to a point in a run.
+//! Moments: the names by which the element and `render` refer to a point in a run.
 
 use serde::Serialize;
 

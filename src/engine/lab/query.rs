@@ -68,6 +68,11 @@ impl Query {
         self.was_true = is_true;
         is_found
     }
+
+    /// Whether it holds at the frame that it has seen last.
+    pub fn is_true(&self) -> bool {
+        self.was_true
+    }
 }
 
 /// Parses a term if it is a condition.

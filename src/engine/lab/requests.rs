@@ -326,6 +326,8 @@ impl Call {
         };
         let word = match state {
             RequestState::Waiting => format!("at {node}"),
+            // A refusal changes no cell, so nothing else on its table says whose it is.
+            RequestState::Refused if *changed_frame > since => format!("{outcome} at {node}"),
             RequestState::Answered if (1..=WORD_CHARS_MAX).contains(&detail.chars().count()) => detail.clone(),
             _ => outcome.to_owned(),
         };

@@ -13,6 +13,7 @@ use super::checker::{
 };
 use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel, failure_step};
 use crate::check::{Coverage, Doubt};
+use crate::scenario::lesson::{self, Lesson, LessonRun, Prompt};
 use crate::scenario::provenance::{CountedSteps, Finding, TitleClause};
 use crate::scenario::syntax::{ParsedScript, ScriptAction, ScriptLine};
 use crate::system_model::FaultSet;
@@ -175,6 +176,11 @@ fn written() -> String {
         FactRow,
         Doubt,
         ParsedScript,
+        Lesson,
+        LessonRun,
+        Prompt,
+        lesson::Answer,
+        lesson::Goal,
         ScriptLine,
         ScriptAction,
         TitleClause,

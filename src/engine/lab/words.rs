@@ -7,6 +7,7 @@ use crate::network::{Envelope, Payload};
 use crate::node::{AnswerKind, NodeId, Roster};
 use crate::timeline::{Key, KeyKind};
 use crate::view::Reason;
+pub use crate::view::plain::beginning;
 use crate::world::{Action, Machine, Status, Step, World};
 
 /// The name of a machine's status.
@@ -113,14 +114,6 @@ pub fn explain<P: Presentation>(step: &Step<P>, world: &World<P>) -> (String, Ve
         }
     }
     (sentence, all)
-}
-
-/// The first `chars_max` characters of a text, with an ellipsis if there are more.
-pub fn beginning(text: &str, chars_max: usize) -> String {
-    match text.char_indices().nth(chars_max) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    }
 }
 
 #[cfg(test)]

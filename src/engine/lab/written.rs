@@ -44,6 +44,8 @@ pub struct WrittenTable {
     pub columns: Vec<&'static str>,
     /// The ids of the messages in its picture.
     pub messages: Vec<f64>,
+    /// If its author makes it red, the id of a column and the nodes whose cells are marked in it.
+    pub failed: Option<(&'static str, Vec<String>)>,
     /// The time that heads it, in milliseconds, if its `when` line names one. Its frame may be earlier.
     pub time_ms: Option<f64>,
     /// Why it may not be at the moment that its author meant.
@@ -272,6 +274,7 @@ async fn find_in_run(
             text: table.text.clone(),
             columns: columns.to_vec(),
             messages: arrows.iter().map(|arrow| arrow.id as f64).collect(),
+            failed: table.failed.clone(),
             time_ms: time_ms.map(|at_ms| at_ms as f64),
             warnings,
         };

@@ -24,8 +24,6 @@ pub enum Edit {
     /// The same, but only if it has that story. The verdict, which is about the working one, goes, and the lines keep
     /// their numbers.
     BrokenStory(Vec<String>),
-    /// If the verdict names a single rule as the fix, replaces it by these.
-    Fix(Vec<String>),
 }
 
 /// The script after an edit.
@@ -66,12 +64,6 @@ pub fn edit_script(script: &str, edit: &Edit) -> String {
             edit_script(&script, &Edit::RulesOff(ids.clone()))
         }
         Edit::BrokenStory(_) => script.to_owned(),
-        Edit::Fix(ids) => match args_of("verdict") {
-            Some([start @ .., by, _]) if by == "by" => {
-                with_line(&lines, "verdict", &format!("{} by {}", start.join(" "), ids.join(", ")))
-            }
-            _ => script.to_owned(),
-        },
     }
 }
 
@@ -141,12 +133,5 @@ mod tests {
         assert_eq!(edit_script(STORY, &Edit::BrokenStory(ids("persist pre_vote"))), STORY);
         let other = edit_script(STORY, &Edit::RulesOff(ids("pre_vote")));
         assert_eq!(other, "# Why.\nprotocol raft\nrules      default +persist -pre_vote\nverdict holds\n");
-    }
-
-    #[test]
-    fn a_fix_replaces_only_a_single_rule() {
-        let fixed = |script: &str| edit_script(script, &Edit::Fix(ids("b c")));
-        assert_eq!(fixed("verdict broken, fixed by a\n"), "verdict    broken, fixed by b, c\n");
-        assert_eq!(fixed("verdict broken, fixed by a, d\n"), "verdict broken, fixed by a, d\n");
     }
 }

@@ -6,6 +6,7 @@ use super::DIAGNOSTICS_MAX;
 use super::completion::{CARET, Completion, List};
 use super::diagnostic::{Diagnostic, Errors};
 use super::grammar::{Draft, HEADS, OTHERS, read_with};
+use super::lesson::PROMPT_LINES;
 use super::lexer::{Line, without_comment};
 use super::lint::lint;
 use super::parsed_action::{Known, VERBS};
@@ -55,7 +56,7 @@ pub fn complete_with(registry: &Registry, text: &str, line: u32, column: u32) ->
     if place.before.trim().is_empty() {
         let is_there = |head: &str| draft.lines().any(|line| line.words[0].text == head);
         let heads = HEADS.iter().filter(|(head, _)| !is_there(head)).chain(&OTHERS).chain(&TABLE_LINES);
-        heads.for_each(|(head, help)| offer(&mut offers, head, help, head));
+        heads.chain(&PROMPT_LINES).for_each(|(head, help)| offer(&mut offers, head, help, head));
     } else {
         let scenario = draft.read(registry, None, &|module| fetch_any(registry, module), &mut ignored);
         let candidates =

@@ -2,6 +2,7 @@
 
 use super::diagnostic::{Diagnostic, Errors, quoted};
 use super::expectation::{BROKEN_MARK, EXPECTATIONS_MAX, Expectation};
+use super::lesson::{LESSON_LINES, PROMPT_LINES};
 use super::lexer::{Line, Reader, Word, after_else, without_bom, words_of};
 use super::module_choice::{absent, select_module};
 use super::parsed_action::{Known, ParsedAction, is_verb, nearest_verb, network_setting, settings, time_ms};
@@ -535,7 +536,7 @@ fn read_fix(
 }
 
 fn keywords() -> impl Iterator<Item = &'static str> {
-    const TABLES: [&[&str]; 3] = [&words_of(HEADS), &words_of(OTHERS), &words_of(TABLE_LINES)];
+    const TABLES: [&[&str]; 4] = [&words_of(HEADS), &words_of(OTHERS), &words_of(TABLE_LINES), &words_of(PROMPT_LINES)];
     TABLES.into_iter().flatten().copied()
 }
 
@@ -544,7 +545,11 @@ fn unknown(line: &Line<'_>, word: Word<'_>) -> Diagnostic {
         let message = format!("{} is an action: say when, like: at 4s {}", quoted(word.text), line.text);
         return line.diagnose(Some(word), message);
     }
-    let list = keywords().collect::<Vec<_>>().join(", ");
+    if LESSON_LINES.contains(&word.text) {
+        return line.diagnose(Some(word), "This is a lesson. Show it with “serve”, or check it with “run”.");
+    }
+    let listed = HEADS.len() + OTHERS.len() + TABLE_LINES.len();
+    let list = keywords().take(listed).collect::<Vec<_>>().join(", ");
     line.wrong(word, format!("No line starts with {}: expected {list}.", quoted(word.text)), keywords())
 }
 

@@ -61,6 +61,7 @@ mod expectation_text;
 mod grammar;
 mod initial_frame;
 mod judge;
+pub mod lesson;
 mod lexer;
 mod lint;
 mod module_choice;

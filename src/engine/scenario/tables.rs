@@ -1,22 +1,24 @@
 //! The lines with which a script writes its own tables. They do not affect the run.
 //!
-//! `when`, `columns` and `text` mean what they do in a lesson's chapter. `lab::written` finds each table's frame.
+//! `lab::written` finds each table's frame. The lines that address a reader, such as a question, are `lesson`'s.
 //!
 //! A `without` line begins a broken story: the tables after it describe the run in which its rules are off.
 
 use super::completion::List;
 use super::diagnostic::{Diagnostic, Errors, choices, quoted};
-use super::lexer::{Line, Reader};
+use super::lesson::PROMPT_LINES;
+use super::lexer::{Line, Reader, words_of};
 use super::parsed_action::{Known, time_ms};
 use crate::node::read_duration_ms;
 
-/// The keywords, with their help texts. The first begins a table, and the next four belong to the one above them.
-pub(super) const TABLE_LINES: [(&str, &str); 6] = [
+/// The keywords, with their help texts. The first begins a table, and the next five belong to the one above them.
+pub(super) const TABLE_LINES: [(&str, &str); 7] = [
     ("table", "Begins a table with this headline"),
     ("when", "The event, condition or time that the table shows"),
     ("columns", "The columns of this table and the following ones"),
     ("show", "The messages in the table’s picture"),
     ("text", "The text below the table"),
+    ("failed", "Makes the card red, and marks this column at these nodes"),
     ("without", "The following tables describe the run with these rules off"),
 ];
 /// As many as the element's attribute `frames` takes.
@@ -47,6 +49,8 @@ pub(crate) struct PlannedTable {
     /// Empty if the script has named none so far.
     pub columns: Vec<&'static str>,
     pub shown: Vec<ShownMessages>,
+    /// The column and the nodes of its `failed` line.
+    pub failed: Option<(&'static str, Vec<String>)>,
     /// The rules of the last `without` line above it, sorted. Empty if there is no such line.
     pub without: Vec<usize>,
     /// Its lines as they were written, after the `without` line that it follows directly.
@@ -64,7 +68,7 @@ pub(crate) struct ShownMessages {
 
 /// Whether a line with this keyword belongs to a table. A script that plays differently has to drop those.
 pub fn is_table_line(keyword: &str) -> bool {
-    const { super::lexer::words_of(TABLE_LINES) }.contains(&keyword)
+    const { words_of(TABLE_LINES) }.contains(&keyword) || const { words_of(PROMPT_LINES) }.contains(&keyword)
 }
 
 /// Reads all tables, and continues after errors.
@@ -106,7 +110,7 @@ pub(super) fn read(known: Known<'_>, lines: &[Line<'_>], errors: &mut Errors) ->
             let keyword = line.words[0].text;
             if seen.contains(&keyword) {
                 errors.push(refuse(line, format!("This table already has a line {}.", quoted(keyword))));
-            } else if matches!(keyword, "when" | "columns") {
+            } else if matches!(keyword, "when" | "columns" | "failed") {
                 seen.push(keyword);
             }
             errors.note(table.read_line(known, line));
@@ -170,7 +174,17 @@ impl PlannedTable {
                     }
                 }
             }
-            _ => self.shown.push(shown_messages(known, &mut words)?),
+            "show" => self.shown.push(shown_messages(known, &mut words)?),
+            "failed" => {
+                words.seek(List::Columns);
+                let column = one_of(&mut words, "column", &known.vocabulary.columns)?;
+                let mut nodes = Vec::new();
+                while words.peek().is_some() {
+                    nodes.extend(known.end(&mut words)?);
+                }
+                self.failed = Some((column, nodes));
+            }
+            _ => {}
         }
         Ok(())
     }

@@ -1,9 +1,9 @@
 //! The runs that are audited. Each test has minimums, so that it cannot pass by seeing nothing.
 
 mod files;
+mod lessons;
 mod planted;
 mod random;
-mod tours;
 
 use std::fs;
 use std::path::{Path, PathBuf};

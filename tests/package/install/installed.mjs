@@ -11,6 +11,7 @@ import {
   ask,
   openChecker,
   openEditor,
+  leaveLesson,
   startCourse,
   until,
   untilHead,
@@ -127,6 +128,7 @@ async function assertWholePage(page) {
   await untilHead(page);
   await poll(() => ask(page, (element) => element.lab?.realTime?.isRunning)).ok('the home screen runs in real time');
   await startCourse(page);
+  await leaveLesson(page);
   await poll(() => ask(page, (element) => element.lab?.engine)).equal('workers');
 
   // The page's own font faces are optional: Firefox marks one that arrives late as failed.

@@ -105,7 +105,7 @@ test('a handwritten element gets the module that its script names, and otherwise
       attributes,
     );
     assert.ok(names.includes('scenarios.json'));
-    assert.notEqual(readFileSync(path.join(cwd, 'lab', 'tours.json'), 'utf8'), '[]');
+    assert.notEqual(readFileSync(path.join(cwd, 'lab', 'lessons.json'), 'utf8'), '[]');
   }
 });
 
@@ -132,11 +132,11 @@ test('it finds every element, also in a linked folder, and leaves a whole librar
     'site/index.html': story,
   });
   symlinkSync(path.join(cwd, 'build'), path.join(cwd, 'site', 'v1'), 'junction');
-  const tours = () => JSON.parse(readFileSync(path.join(cwd, 'lab', 'tours.json'), 'utf8')).length;
+  const lessons = () => JSON.parse(readFileSync(path.join(cwd, 'lab', 'lessons.json'), 'utf8')).length;
   await succeed([...NPX, 'copy', 'site', 'lab'], { cwd });
-  const all = tours();
+  const all = lessons();
   assert.ok(all > 0);
   writeFiles(cwd, { 'build/page.html': '' });
   await succeed([...NPX, 'copy', 'site', 'lab'], { cwd });
-  assert.equal(tours(), all);
+  assert.equal(lessons(), all);
 });

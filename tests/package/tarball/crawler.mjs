@@ -67,13 +67,13 @@ async function readFile(parser, url) {
 }
 
 /**
- * Whether the lab page can open a fragment, which names a scenario, a tour or a mission, or holds a run.
+ * Whether the lab page can open a fragment, which names a scenario or a lesson, or holds a run.
  * @param {string} hash
  * @param {string[]} scenarios
  */
 async function opensInLab(hash, scenarios) {
   if (isLink(hash)) return !('error' in (await readLink(hash)));
-  // tests/page/browser/course.test.mjs opens each of these.
+  // tests/page/browser/lessons.test.mjs opens each of these.
   if (publishedAddresses().some(({ address }) => address === hash)) return true;
   return ['live', 'home', ...allHomes().map(({ key }) => `home/${key}`), ...scenarios].includes(hash.slice(1));
 }

@@ -12,7 +12,7 @@ import { addressOf, chapters } from '../../../xtask/docs/chapters.mjs';
 import { PLUGIN } from '../../../xtask/docs/runs.mjs';
 import { writeSite } from '../../../xtask/site.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, explore, startCourse } from '../../support/browser/lab.mjs';
+import { ask, untilHead, leaveLesson, startCourse } from '../../support/browser/lab.mjs';
 import { NPX, createFolder, publishedProject, start, withoutRust } from '../install/projects.mjs';
 import { crawl, linksOf } from './crawler.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -68,7 +68,7 @@ async function host(files) {
 async function linksOfLab(page, base) {
   await poll(() => ask(page, (element) => element.lab?.engine)).equal('workers');
   const links = await linksOf(page);
-  await explore(page);
+  await untilHead(page);
   await page.locator('#share-more').click();
   await page.locator('#share-menu ::-p-text(Embed)').click();
   await page.waitForSelector('.embed consensus-lab[ready]');
@@ -137,6 +137,7 @@ eachBrowser(
       const page = await open(BLANK);
       await page.goto(base);
       await startCourse(page);
+      await leaveLesson(page);
       await assertLinksWork(page, base);
       await page.close();
     } finally {

@@ -107,7 +107,7 @@ async function sweepPage(page, look) {
     page.$eval(part, (button) => /** @type {HTMLElement} */ (button).click());
   await click('#scenario');
   await page.waitForSelector('#scenarios:not([aria-busy])');
-  for (const section of ['stories', 'tours', 'protocols', 'runs']) {
+  for (const section of ['stories', 'lessons', 'protocols', 'runs']) {
     await click(`[data-section="${section}"]`);
     await look(`the library’s ${section}`, '.picker');
   }
@@ -165,7 +165,7 @@ for (const { name, width, height, isLarge } of BUDGETS) {
     await sweep(page, async (look) => {
       for (const name of /** @type {const} */ (['clients', 'rules', 'faults'])) {
         await tool(page, name);
-        if (name === 'rules') await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.toured button'));
+        if (name === 'rules') await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.taught button'));
         await look(name, { include: { fromShadowDom: ['consensus-lab', '.panels'] } });
       }
       await press(page, '.close-tools');

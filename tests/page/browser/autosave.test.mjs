@@ -396,52 +396,24 @@ eachBrowser('a slow lock or a failed write does not end the saving', async ({ op
 });
 
 eachBrowser.slow(
-  'a reload keeps the place in a tour or a mission, and the presentation',
+  'a lesson that is only read is not listed as work, and a reload keeps a presentation',
   async ({ open }) => {
     const page = await open(LIVE);
-    await page.emulateMediaFeatures([{ name: 'prefers-reduced-motion', value: 'reduce' }]);
-    const idle = '#lab[ready] > .guide:not(:has([data-playing]))';
-    const place = async () => {
-      await page.waitForSelector(idle);
-      return { card: await page.$eval(idle, (card) => card.textContent), ...(await placeOf(page)) };
-    };
-    const assertKept = async () => {
-      const before = await place();
-      await reload(page);
-      await poll(place).deepEqual(before);
-      return before.card;
-    };
-    await choose(page, 'tour raft/4-one-vote-each');
-    const cards = new Set();
-    for (let presses = 0; presses < 3; presses += 1) {
-      const card = await assertKept();
-      cards.add(card);
-      await page.click(`${idle} .guide-go`);
-      await page.waitForFunction(
-        (part, old) => (document.querySelector(part)?.textContent ?? old) !== old,
-        {},
-        idle,
-        card,
-      );
-    }
-    assert.equal(cards.size, 3);
-    await assertKept();
+    await choose(page, 'lesson raft/4-one-vote-each');
+    await page.waitForSelector('#lab[ready][data-card="1.1"]');
+    await page.keyboard.press('ArrowRight');
+    await page.waitForSelector('#lab[ready][data-card="1.2"]');
+    await reload(page);
+    await page.waitForSelector('#lab[ready][data-card="1.2"]');
     await assertNoneListed(page);
 
-    await choose(page, 'mission raft/1-two-leaders');
-    await page.waitForSelector('#lab[ready] > .mission');
-    await ask(page, (element) => element.act(`force no_leader at ${element.lab.frame().rows[0].name}`));
-    await page.waitForSelector('#lab .mission ::-p-text(1 action)');
-    await assertKept();
-
     await choose(page, 'raft/r-no-op');
-    await until(page, (element) => element.lab && !element.querySelector('.guide'));
+    await until(page, (element) => element.lab && !element.hasAttribute('data-lesson'));
     await page.keyboard.press('p');
-    await page.waitForSelector('#lab[data-present]');
+    await page.waitForSelector('#lab[data-present][data-card]');
     await reload(page);
-    await page.waitForSelector(':root[data-present] #lab[data-present][ready]');
+    await page.waitForSelector(':root[data-present] #lab[data-present][data-card][ready]');
   },
-  { browsers: ['chromium'] /* Firefox cannot emulate reduced motion. */ },
 );
 
 eachBrowser.slow('turning saving off deletes the saved run and saves nothing more', async ({ open, url }) => {

@@ -3,11 +3,11 @@
 // Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
-import { LESSON_ONE, LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { RAFT_RUN, LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
   choose,
-  explore,
+  untilHead,
   oneTable,
   openChecker,
   press,
@@ -29,7 +29,7 @@ import { poll } from '../../support/poll.mjs';
  * @param {string} [script] - of the shown run
  */
 async function openPanel(open, rule, script) {
-  const page = await open(script ? LIVE : LESSON_ONE);
+  const page = await open(script ? LIVE : RAFT_RUN);
   if (script) {
     await until(page, ({ lab }) => lab);
     await ask(page, (element, text) => Object.assign(element, { script: text }).ready.then(() => {}), script);
@@ -104,7 +104,7 @@ eachBrowser.short(
   },
 );
 
-eachBrowser.slow('a counterexample can be compared with the fixed run and turned into a mission', async ({ open }) => {
+eachBrowser.slow('a counterexample can be compared with the fixed run and turned into a goal', async ({ open }) => {
   const page = await openPanel(open, 'vote_once', 'protocol raft\nnodes a b c\nrules ladder paper -vote_once\nrun 1s');
   await search(page);
   await page.locator('.checker-buttons button:nth-child(2)').click();
@@ -148,9 +148,9 @@ eachBrowser.slow('a counterexample can be compared with the fixed run and turned
   await page.keyboard.press('Escape');
   await openChecker(page);
   await page.locator('.checker-buttons ::-p-text(Find it yourself)').click();
-  await page.waitForSelector('#lab .mission ::-p-text(0 actions · par 6)');
+  await poll(() => textOf(page, '.goal-score')).equal('Goal · 0 actions · par 6');
   await press(page, '.choose[title="force no_leader at a"]');
-  await page.waitForSelector('#lab .mission ::-p-text(1 action · par 6)');
+  await poll(() => textOf(page, '.goal-score')).equal('Goal · 1 action · par 6');
 });
 
 eachBrowser('a run in which something happens is found from the moment that is shown', async ({ open }) => {
@@ -164,8 +164,8 @@ eachBrowser('a run in which something happens is found from the moment that is s
 });
 
 eachBrowser('a rule’s card says what breaks without it, and shows it', async ({ open }) => {
-  const page = await open(LESSON_ONE);
-  await explore(page);
+  const page = await open(RAFT_RUN);
+  await untilHead(page);
   await tool(page, 'rules');
   await unfold(page, '.panel-rules');
   const card = '[data-search^="vote_once "]';
@@ -178,8 +178,8 @@ eachBrowser('a rule’s card says what breaks without it, and shows it', async (
   await settle(page);
   await tool(page, 'rules');
   await unfold(page, '.panel-rules');
-  await press(page, '[data-search^="durable_vote "] .toured button');
-  await page.waitForSelector('#lab .guide-head ::-p-text(Lesson 4 · 1 of 7)');
+  await press(page, '[data-search^="durable_vote "] .taught button');
+  await poll(() => textOf(page, '.slides-note')).match(/^Raft, lesson 4 of 9 · part 1 of 3/);
 });
 
 eachBrowser('a result is not shown beside another protocol', async ({ open }) => {

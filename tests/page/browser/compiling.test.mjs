@@ -7,7 +7,7 @@ import { workQueue } from '../../../xtask/build/queue.mjs';
 import { Stop } from '../../../xtask/shell.mjs';
 import { whileCompiling } from '../../../xtask/start/compiling.mjs';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, explore, openEditor, until, untilHead } from '../../support/browser/lab.mjs';
+import { ask, leaveLesson, openEditor, until, untilHead } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** The harness reports the build status response as a missing file. */
@@ -87,7 +87,7 @@ eachBrowser(
   'a module that fails to compile is reported',
   async (scene) => {
     const { page, build } = await openWhileCompiling(scene, 'editor');
-    await explore(page);
+    await leaveLesson(page);
     await openEditor(page);
     await poll(() => noticeOf(page)).match(/still compiling/);
     build.fail();

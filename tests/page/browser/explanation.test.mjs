@@ -5,7 +5,18 @@
 import assert from 'node:assert/strict';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drawn, explore, press, settle, textOf, textsOf, tool, until, view } from '../../support/browser/lab.mjs';
+import {
+  ask,
+  drawn,
+  untilHead,
+  press,
+  settle,
+  textOf,
+  textsOf,
+  tool,
+  until,
+  view,
+} from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const untilChain = (page) => until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
@@ -32,7 +43,7 @@ async function scrollersOf(page) {
 /** Opens a scenario in a view, and presses `x`. */
 async function atFailure(open, scenario, tab, size = { width: 1440, height: 900 }) {
   const page = await open(`${PAGE}#${scenario}`, size);
-  await explore(page);
+  await untilHead(page);
   await ask(page, (element) => element.pause());
   await view(page, tab);
   await page.keyboard.press('x');
@@ -171,17 +182,13 @@ eachBrowser('Why gives way to another tab until x is pressed, and has the only r
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('[data-tool="why"][aria-pressed="true"]'));
 });
 
-eachBrowser('a slide has the explanation beside its table and picture', async ({ open }) => {
+eachBrowser('the slides of a failure are the cards that explain it', async ({ open }) => {
   const page = await atFailure(open, 'raft/b-11b-two-leaders', 'state', LAPTOP);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.show-steps'));
   await page.keyboard.press('p');
-  await page.waitForSelector('#lab[data-present]');
-  const parts = ['.table-card', '.pane-picture', '.explanation'];
-  await poll(() => boxesOf(page, parts)).satisfies(([table, picture, explanation]) =>
-    assert.ok(picture.width > 200 && table.right <= picture.left && picture.right <= explanation.left),
+  await poll(() => textsOf(page, '.slides .moment:not([data-cover]) .moment-head > .status')).satisfies((badges) =>
+    assert.deepEqual(badges.slice(-2), ['The mistake', 'Invariant violated']),
   );
-  await press(page, '.close-tools');
-  await until(page, ({ shadowRoot }) => !shadowRoot.querySelector('.panels').checkVisibility());
 });
 
 /** Two small clusters, and those that need wider cards, fewer rows, and a tree. */

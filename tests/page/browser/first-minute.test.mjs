@@ -3,59 +3,12 @@
 // Needs: page, raft, watercraft, step-raft
 
 import assert from 'node:assert/strict';
-import { LESSON_ONE, LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drawn, explore, press, runOn, textOf, textsOf, until, view } from '../../support/browser/lab.mjs';
+import { LESSON_ONE, RAFT_RUN, LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, drawn, untilHead, press, runOn, textOf, textsOf, until, view } from '../../support/browser/lab.mjs';
+import { slidesOf, untilCards } from '../../support/browser/slides.mjs';
+import { cardsOf } from '../../../www/lab/run/lessons/address.js';
+import { allLessons } from '../../../xtask/build/lessons.mjs';
 import { poll } from '../../support/poll.mjs';
-
-/** @typedef {import('puppeteer-core').Page} Page */
-
-/** The guide's text and buttons. @param {Page} page */
-async function guide(page) {
-  return page.$eval('[slot="guide"]', (slot) => ({
-    text: slot.querySelector('.guide-text')?.textContent ?? '',
-    buttons: [...slot.querySelectorAll('.guide-buttons button')]
-      .filter((button) => button.checkVisibility())
-      .map((button) => button.textContent ?? ''),
-  }));
-}
-
-/**
- * Presses the guide's button, which must have this name, and waits until it has played.
- * @param {Page} page
- * @param {string} name
- */
-async function follow(page, name) {
-  await page.waitForFunction(
-    (wanted) => {
-      const button = document.querySelector('#lab > [slot="guide"] .guide-go');
-      return button?.textContent === wanted && button.getAttribute('aria-disabled') === 'false';
-    },
-    {},
-    name,
-  );
-  const { text } = await guide(page);
-  await page.locator('#lab > [slot="guide"] .guide-go').click();
-  await page.waitForFunction(
-    (before) =>
-      document.querySelector('[slot="guide"] .guide-text')?.textContent !== before &&
-      !document.querySelector('[slot="guide"] [data-playing]'),
-    {},
-    text,
-  );
-}
-
-/** The shown row of a node. @param {Page} page @param {string} name */
-function row(page, name) {
-  return ask(
-    page,
-    (element, wanted) =>
-      element.lab
-        ?.frame()
-        .rows.find((one) => one.name === wanted)
-        ?.cells.map((cell) => cell.text) ?? [],
-    name,
-  );
-}
 
 eachBrowser(
   'without scripts the first screen shows a sentence, a table and the stories',
@@ -91,90 +44,45 @@ eachBrowser(
   { allowed: [/Blocked script execution/] },
 );
 
-eachBrowser.short('one button drives the story: an election, a write, a crash and a branch', async ({ open }) => {
-  const page = await open(LESSON_ONE);
-  await until(page, (element) => element.paused && element.lab);
-  await poll(async () => (await guide(page)).buttons).deepEqual(['Watch an election']);
-  await assertAccessible(page);
-  await follow(page, 'Watch an election');
-  await poll(async () => (await row(page, 'Michel')).join()).match(/candidate/);
-  await poll(async () => (await textsOf(page, '.marks .tick')).includes('Michel crashes')).ok(
-    'the timeline shows what is to come',
-  );
-  const marks = await textOf(page, '.marks');
-  assert.doesNotMatch(marks, /Inès/, 'but not the answer to the question');
-  await follow(page, 'Finish the election');
-  await follow(page, 'Send a write');
-  await poll(async () => (await row(page, 'Michel')).join()).match(/leader.*x=1/);
-  await page.locator('#lab .guide-back').click();
-  await follow(page, 'Send a write');
-  await follow(page, 'Crash the leader');
-  await follow(page, 'Just show me');
-  await poll(async () => (await row(page, 'Inès')).join()).match(/leader.*x=1/);
-  await follow(page, 'Restart Michel');
-  await poll(async () => (await row(page, 'Michel')).join()).match(/follower.*x=2/);
-  await follow(page, 'What if two crash?');
-  await until(page, ({ shadowRoot }) => {
-    const pane = shadowRoot?.querySelector('.pane-over-time');
-    return pane?.checkVisibility() && pane.textContent.includes('Inès becomes leader');
-  });
-  await poll(() => ask(page, (element) => element.status?.branches.length)).equal(2);
-  await poll(async () => (await guide(page)).buttons).deepEqual(['Back', 'Contents', 'Next lesson']);
-  // Moving the slider shows the text for that moment.
-  await ask(page, (element) => element.show(0, 5));
-  await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');
-  await page.locator('#tools').click();
-  await poll(() => page.$('#lab > [slot="guide"]')).equal(null);
-  // The cluster has no leader yet, so it plays on, and one can be crashed once it has been elected.
-  await until(page, (element) => element.isFree && !element.paused);
-  await runOn(page, 8000);
-  await poll(() => textsOf(page, '.head-offers > [aria-disabled="false"]')).deepEqual([
-    'Crash the leader',
-    'Partition the network',
-    'Write a value',
-  ]);
-});
+eachBrowser.short(
+  'one button drives the first lesson to its end, and Tools continues a card as free play',
+  async ({ open }) => {
+    const page = await open(LESSON_ONE);
+    await untilCards(page, 1);
+    await assertAccessible(page);
+    const [{ cards }] = allLessons();
+    for (const card of cardsOf({ cards }).slice(1)) {
+      await press(page, '.slides .forward');
+      await untilCards(page, Number(card.split('.')[1]), `/${card}`);
+    }
+    await poll(async () => (await slidesOf(page)).prompt.at(-1)).equal('Next lesson');
+    await page.evaluate(() => location.assign('#raft/1-first-steps'));
+    await untilCards(page, 1);
+    await page.locator('#tools').click();
+    // The cluster has no leader yet, so it plays on, and one can be crashed once it has been elected.
+    await until(page, (element) => element.isFree && !element.paused);
+    await runOn(page, 8000);
+    await poll(() => textsOf(page, '.head-offers > [aria-disabled="false"]')).deepEqual([
+      'Crash the leader',
+      'Partition the network',
+      'Write a value',
+    ]);
+  },
+);
 
-for (const [width, height] of [
-  [1280, 900],
-  [360, 740],
-]) {
-  eachBrowser(
-    `at ${width} px reduced motion shows a table, steps between events, and does not autoplay`,
-    async ({ open }) => {
-      const page = await open(LESSON_ONE, {
-        ...(width && height ? { width, height } : {}),
-        before: (one) => one.emulateMediaFeatures([{ name: 'prefers-reduced-motion', value: 'reduce' }]),
-      });
-      await until(page, (element) => element.shadowRoot?.querySelectorAll('.state .node-name').length === 5);
-      await poll(() => textOf(page, '.play')).equal('Next event');
-      const text = await textOf(page, '.lab');
-      assert.doesNotMatch(text, /step 0 of 0/);
-      await follow(page, 'Watch an election');
-      await poll(async () => (await row(page, 'Michel')).join()).match(/candidate/);
-      const isPaused = await ask(page, (element) => element.paused);
-      assert.ok(isPaused);
-      // Four requests leave at 5.93 s and take over 200 ms. They are drawn, and stay where they are.
-      const [sent, later] = await ask(page, async (element) => {
-        const darts = () => [...(element.shadowRoot?.querySelectorAll('.darts li') ?? [])];
-        const places = () => darts().map((dart) => dart.getAttribute('style'));
-        element.view = 'picture';
-        await element.seek(6);
-        // The picture adapts to its new box when that has been laid out.
-        for (let picture = 0; picture < 3; picture += 1) await new Promise(requestAnimationFrame);
-        const before = places();
-        const detail = { command: { do: 'play-until', until: '6.1s' } };
-        element.dispatchEvent(new CustomEvent('lab-command', { detail }));
-        await new Promise((done) => element.addEventListener('lab-pause', done));
-        await element.pause();
-        return [before, places()];
-      });
-      assert.equal(sent?.length, 4);
-      assert.deepEqual(later, sent);
-    },
-    { browsers: ['chromium'] },
-  ); // only Chromium can emulate this
-}
+eachBrowser(
+  'with reduced motion a card moves only when the reader asks',
+  async ({ open }) => {
+    const page = await open(`${LESSON_ONE}/2`, {
+      before: (one) => one.emulateMediaFeatures([{ name: 'prefers-reduced-motion', value: 'reduce' }]),
+    });
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment:not([data-cover]) .play-motion'));
+    await poll(() => textsOf(page, '.motion')).deepEqual([]);
+    await press(page, '.moment:not([data-cover]) .play-motion');
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.motion .cluster-node'));
+  },
+  { browsers: ['chromium'] },
+); // only Chromium can emulate this
 
 eachBrowser(
   'with reduced motion a live cluster starts with an elected leader',
@@ -262,18 +170,6 @@ eachBrowser(
   { allowed: [/Blocked script execution/] },
 );
 
-eachBrowser('the story stops once the user changes the run', async ({ open }) => {
-  const page = await open(LESSON_ONE);
-  await ask(page, async (element) => {
-    await element.act('partition Michel Jean-Pierre | Aïcha Inès Tom');
-    await element.seek('100%');
-  });
-  await poll(async () => (await guide(page)).buttons).deepEqual(['Back to the lesson']);
-  await poll(() => textOf(page, '.outcome-room .outcome')).match(/^nothing broken so far|: not yet$/);
-  await page.locator('#lab > .guide .guide-go').click();
-  await page.waitForSelector('#lab[ready] > .guide .guide-go::-p-text(Watch an election)');
-});
-
 eachBrowser('a slow core shows a notice, and on a phone the first card does not move', async ({ open, intercept }) => {
   let letCoreIn = () => {};
   const allowed = new Promise((resolve) => {
@@ -304,8 +200,9 @@ eachBrowser('a slow core shows a notice, and on a phone the first card does not 
 });
 
 eachBrowser('a notable step seeks to its frame, and a menu opens at its node', async ({ open }) => {
-  const page = await open(LESSON_ONE, { width: 1440, height: 900 });
-  await explore(page);
+  const page = await open(RAFT_RUN, { width: 1440, height: 900 });
+  await untilHead(page);
+  await view(page, 'state');
   await ask(page, (element) => element.seek(20));
   await view(page, 'notable');
   await press(page, '.logs .go');

@@ -1,13 +1,12 @@
-// The frame around the views: the screen of a run, tour mode, the drawer, the time line, phone and embed.
+// The frame around the views: the screen of a run, the drawer, the time line, phone and embed.
 //
 // Needs: page, raft, watercraft, editor
 
 import assert from 'node:assert/strict';
-import { LESSON_ONE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { LESSON_ONE, RAFT_RUN, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
   drawn,
-  explore,
   oneTable,
   openTools,
   press,
@@ -79,14 +78,6 @@ async function outOfSight(page, parts) {
 async function assertNoScrolling(page, message) {
   const scrolls = await page.evaluate(() => document.documentElement.scrollHeight > innerHeight);
   assert.equal(scrolls, false, message);
-}
-
-/** The card follows a seek only after it has searched the run for its place. @param {Page} page @param {string} share */
-async function seekLesson(page, share) {
-  const card = () => page.$eval('#lab .guide-text', (text) => text.textContent);
-  const before = await poll(card).ok();
-  await ask(page, (element, at) => element.seek(at), share);
-  if (share !== '0%') await poll(card).notEqual(before);
 }
 
 const ROWS = ['.pane-state tbody tr:has(.node-name)', '.pane-state tbody tr:last-child'];
@@ -162,36 +153,13 @@ eachBrowser(
   },
 );
 
-eachBrowser('a tour has at most 14 controls beside the nodes and answers, until it is left', async ({ open }) => {
-  const page = await open(LESSON_ONE, { width: 1366, height: 700 });
+eachBrowser('a lesson has the page’s usual header, and fits the window until it is left', async ({ open }) => {
+  const page = await open(`${LESSON_ONE}/1.3`, { width: 1366, height: 700 });
   await untilHead(page);
-  await seekLesson(page, '50%');
-  await drawn(page);
-  const controls = await ask(page, ({ shadowRoot }) =>
-    [document, shadowRoot]
-      .flatMap((root) => [...(root?.querySelectorAll('a, button, input, select, summary') ?? [])])
-      .filter(
-        (one) =>
-          one.checkVisibility({ visibilityProperty: true }) && !one.closest('[data-node], .cluster, .guide-question'),
-      )
-      .map((one) => one.getAttribute('aria-label') ?? one.textContent),
-  );
-  assert.ok(controls.length <= 14 && controls.includes('Handbook'), controls.join(' | '));
-  await poll(() => outOfSight(page, [...ROWS, '.pane-picture', '.tool-tabs'])).deepEqual(['.tool-tabs']);
+  await poll(() => outOfSight(page, [...CARD, '.slides .forward', '.tool-tabs'])).deepEqual(['.tool-tabs']);
   await assertNoScrolling(page);
-  await openTools(page);
+  await page.locator('#tools').click();
   await poll(() => outOfSight(page, ['.tool-tabs', '.view-button', '.live-card .moment-head'])).deepEqual([]);
-});
-
-eachBrowser('a phone shows a lesson’s picture, all rows and controls without scrolling', async ({ open }) => {
-  const page = await open(LESSON_ONE, { width: 390, height: 800 });
-  await untilHead(page);
-  for (const share of ['0%', '30%', '55%', '100%']) {
-    await seekLesson(page, share);
-    await poll(() => outOfSight(page, [...ROWS, '.pane-picture', '.rail input'])).deepEqual([], share);
-    await assertNoScrolling(page, share);
-  }
-  await assertAccessible(page);
 });
 
 eachBrowser('the time line shows the fault, has non-overlapping labels, and seeks to its pins', async ({ open }) => {
@@ -231,8 +199,8 @@ eachBrowser('in an untimed run the slider and the clock count steps', async ({ o
 });
 
 eachBrowser('the embed dialog leaves the run as it is, and says what to host', async ({ open }) => {
-  const page = await open(LESSON_ONE);
-  await explore(page);
+  const page = await open(RAFT_RUN);
+  await untilHead(page);
   await ask(page, (element) => element.seek('30%'));
   const state = () => ask(page, (element) => [element.frame, element.status?.frames]);
   const [before, caption] = [await state(), await textOf(page, '.story .sentence')];

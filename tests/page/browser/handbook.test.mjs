@@ -65,7 +65,7 @@ eachBrowser.slow(
   'every page of the handbook fits a phone, and its links lead to existing pages and anchors',
   async ({ open, url }) => {
     const page = await open(`${HANDBOOK}glossary.html`, { ...PHONE, before });
-    const runs = ['scenarios', 'tours'].flatMap((list) =>
+    const runs = ['scenarios', 'lessons'].flatMap((list) =>
       JSON.parse(readFileSync(new URL(`../../../pkg/${list}.json`, import.meta.url), 'utf8')),
     );
     const places = ['', 'course.html', ...runs.map(({ id }) => `#${id}`)];

@@ -8,7 +8,6 @@ import { LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser
 import {
   ask,
   drawn,
-  explore,
   oneTable,
   openTools,
   pageOverflow,
@@ -93,8 +92,7 @@ for (const budget of BUDGETS) {
       await element.lab?.finish();
       await element.seek(39);
     });
-    await page.evaluate(() => document.querySelector('[slot="guide"]')?.remove());
-    await until(page, (element) => element.frame === 39 && !element.shadowRoot?.querySelector('[data-guided]'));
+    await until(page, (element) => element.frame === 39);
     await drawn(page);
     if (scrolls)
       await ask(page, (element) =>
@@ -292,7 +290,7 @@ eachBrowser('on the lab page keys work at once, and deleting a branch can be und
   await until(page, (element) => !element.paused);
   await page.keyboard.press(' ');
   await until(page, (element) => element.paused);
-  await explore(page);
+  await untilHead(page);
   await ask(page, async (element) => {
     await element.lab?.finish();
     await element.seek(20);
@@ -359,7 +357,7 @@ eachBrowser('no column is clipped beside the picture, on a laptop or a large dis
     await ask(
       page,
       async (element, isOn) => {
-        for (const name of ['data-present', 'large']) element.toggleAttribute(name, isOn);
+        element.toggleAttribute('large', isOn);
         await element.pause();
         await element.lab?.finish();
         // The old leader learns of the new one: nearly all its cells change.

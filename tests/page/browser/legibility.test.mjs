@@ -6,7 +6,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drawn, explore, openTools, resize, untilHead } from '../../support/browser/lab.mjs';
+import { ask, drawn, openTools, resize, untilHead } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const LAPTOP = { width: 1366, height: 700 };
 const PHONE = { width: 390, height: 800 };
@@ -81,7 +82,7 @@ for (let first = 0; first < runs.length; first += RUNS_PER_TEST) {
   const some = runs.slice(first, first + RUNS_PER_TEST);
   eachBrowser(`every text is legible at the failures from ${some[0].id} to ${some.at(-1).id}`, async ({ open }) => {
     const page = await open(`${PAGE}#raft/r-vote-once`, LAPTOP);
-    await explore(page);
+    await untilHead(page);
     const [sizes, views] = [
       [LAPTOP, PHONE],
       ['table', 'over-time'],
@@ -108,7 +109,7 @@ eachBrowser(
   'Over time comes to rest where a tall card at its edge brings a scrollbar',
   async ({ open }) => {
     const page = await open(`${PAGE}#raft/r-vote-once`, LAPTOP);
-    await explore(page);
+    await untilHead(page);
     await showFailure(page, read('docs/counterexamples/itchain/durable_pool.txt'));
     for (const view of ['table', 'over-time']) await showView(page, view);
     const findings = await illegibleTexts(page);
@@ -141,23 +142,21 @@ eachBrowser('the search for illegible text finds each kind, and accepts a cue', 
   ]);
 });
 
-eachBrowser.short('the first tour is legible at each of its tables', async ({ open }) => {
+eachBrowser.short('the first lesson is legible at each of its cards', async ({ open }) => {
   const page = await open(LESSON_ONE, LAPTOP);
   await untilHead(page);
-  await page.waitForSelector('#lab .guide-go[aria-disabled="false"]');
-  const tables = await ask(page, async (element) => {
-    await element.pause();
-    await element.lab.finish();
-    return element.lab.tables();
-  });
-  assert.ok(tables.length > 5);
-  for (const size of [LAPTOP, PHONE]) {
+  const tables = await ask(page, ({ lab }) => lab.writtenTables().length);
+  assert.ok(tables > 5);
+  for (const [size, by] of [
+    [LAPTOP, 1],
+    [PHONE, -1],
+  ]) {
     await resize(page, size);
-    for (const frame of tables) {
-      await ask(page, (element, at) => element.seek(at), frame);
+    for (let card = 1; card < tables; card += 1) {
+      await ask(page, (element, steps) => element.step(steps), by);
+      await page.$$eval('#lab >>> .motion', (all) => all.map((one) => one.remove()));
       await drawn(page);
-      const findings = await illegibleTexts(page);
-      assert.deepEqual(findings, [], `step ${frame}, ${size.width} px`);
+      await poll(() => illegibleTexts(page)).deepEqual([], `card ${card}, ${size.width} px`);
     }
   }
 });

@@ -8,7 +8,7 @@ import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harne
 import {
   ask,
   drawn,
-  explore,
+  untilHead,
   oneTable,
   pageOverflow,
   playbackOption,
@@ -27,7 +27,7 @@ import { poll } from '../../support/poll.mjs';
 
 /** Shows the strip of the open scenario, at its first failure. @param {Page} page */
 async function showFailure(page) {
-  await explore(page);
+  await untilHead(page);
   await ask(page, (element) => element.pause());
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
   // On a wide screen the explanation opens by itself.
@@ -253,7 +253,7 @@ eachBrowser.slow(
   'the tables of 25 nodes show the leader and the failing node, and all on request',
   async ({ open }) => {
     const page = await open(`${PAGE}#raft/r-vote-once`, { width: 1366, height: 700 });
-    await explore(page);
+    await untilHead(page);
     const nodes = Array.from({ length: 25 }, (_, node) => `n${node + 1}`).join(' ');
     const script = `protocol raft\nnodes ${nodes}\nspacing 0ms\nat 10ms force no_leader at n24
 expect at 1s role n19 is leader\nrun 1s\nverdict broken`;

@@ -1,10 +1,10 @@
-// Moving between the runs of the lab page: by address, from the list, through a tour and out of it.
+// Moving between the runs of the lab page: by address, from the list, through a lesson and out of it.
 //
 // Needs: page, raft, watercraft, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, choose, reload, settle, textOf, until, untilHead } from '../../support/browser/lab.mjs';
+import { ask, choose, reload, until, untilHead } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const diagnostic = (page) => page.$eval('#diagnostic:not([hidden])', (line) => line.textContent);
@@ -21,52 +21,33 @@ eachBrowser.short('an address opens a scenario of any protocol, and an unknown n
   await poll(() => diagnostic(fresh)).match(/^There is no scenario “r-vote-once”/);
 });
 
-eachBrowser('exploring drops the tour’s script, survives a reload, and Back returns to the tour', async ({ open }) => {
-  const page = await open(LESSON_ONE);
-  await untilHead(page);
-  await page.waitForSelector('#lab .guide-go[aria-disabled="false"]');
-  const moment = (element) => [element.frame, element.lab.frame().fingerprint];
-  await ask(page, (element) => element.seek('34%'));
-  const before = await ask(page, moment);
-  const assertFree = async () => {
-    await until(page, (element) => element.isFree && !element.querySelector(':scope > .guide'));
-    const now = await ask(page, moment);
-    assert.deepEqual(now, before);
-    const script = await ask(page, (element) => element.script);
-    assert.doesNotMatch(script, /crash|expect/);
-  };
-  await page.click('#tools');
-  await assertFree();
-  await page.evaluate(() => history.back());
-  await page.waitForSelector('#lab > .guide');
-  await page.evaluate(() => history.forward());
-  await assertFree();
-  await reload(page);
-  await untilHead(page);
-  await assertFree();
-});
-
-eachBrowser('a chapter stays in view until the next has opened', async ({ open }) => {
-  const page = await open();
-  await choose(page, 'tour raft/4-one-vote-each');
-  await page.waitForSelector('#lab .guide-skip[aria-disabled="false"]');
-  const seen = await page.evaluate(async () => {
-    const first = document.querySelector('#lab');
-    const states = new Set();
-    const look = () => {
-      const visible = [...document.querySelectorAll('consensus-lab')].filter((one) =>
-        one.checkVisibility({ visibilityProperty: true }),
-      );
-      states.add(visible.map((one) => `${one.hasAttribute('ready')} ${one.querySelector('.guide') !== null}`).join());
+eachBrowser(
+  'exploring drops the lesson’s script, survives a reload, and Back returns to the lesson',
+  async ({ open }) => {
+    const page = await open(LESSON_ONE);
+    await untilHead(page);
+    const moment = (element) => [element.frame, element.lab.frame().fingerprint];
+    await ask(page, (element) => element.step(4));
+    await until(page, ({ lab, frame }) => frame === lab.writtenTables()[4].frame);
+    const before = await ask(page, moment);
+    const assertFree = async () => {
+      await until(page, (element) => element.isFree && !element.hasAttribute('data-lesson'));
+      const now = await ask(page, moment);
+      assert.deepEqual(now, before);
+      const script = await ask(page, (element) => element.script);
+      assert.doesNotMatch(script, /crash|expect/);
     };
-    new MutationObserver(look).observe(document.querySelector('main'), { childList: true });
-    first.querySelector('.guide-skip').click();
-    await new Promise((done) => document.addEventListener('lab-ready', done));
-    look();
-    return [...states];
-  });
-  assert.deepEqual(seen, ['true true']);
-});
+    await page.click('#tools');
+    await assertFree();
+    await page.evaluate(() => history.back());
+    await page.waitForSelector('#lab[data-lesson]');
+    await page.evaluate(() => history.forward());
+    await assertFree();
+    await reload(page);
+    await untilHead(page);
+    await assertFree();
+  },
+);
 
 eachBrowser('keys reach a run that was just picked, and Home leads to the first slide', async ({ open }) => {
   const page = await open();
@@ -78,27 +59,15 @@ eachBrowser('keys reach a run that was just picked, and Home leads to the first 
   await until(page, (element) => element.paused);
   await ask(page, (element) => element.seek('90%'));
   await page.keyboard.press('p');
-  await page.waitForSelector('#lab[data-present]');
+  await page.waitForSelector('#lab[data-present][data-card]:not([data-card="1"])');
   await page.keyboard.press('Home');
-  await until(page, (element) => element.frame === element.lab.initialFrame());
-  await settle(page);
-  const story = await textOf(page, '.story');
-  assert.doesNotMatch(story, /No node has started/);
-  await page.keyboard.press('Escape');
-
-  await choose(page, 'tour raft/4-one-vote-each');
-  await page.locator('#lab .guide-skip[aria-disabled="false"]').click();
-  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(2 of)');
-  await page.keyboard.press('p');
-  await page.waitForSelector('#lab[data-present]');
-  await page.keyboard.press('Home');
-  await page.waitForSelector('#lab[ready][data-present] .guide-head ::-p-text(1 of)');
+  await page.waitForSelector('#lab[data-card="1"]');
 });
 
 eachBrowser('a click in the library counts, although the lessons arrive while it is held', async (scene) => {
   let release;
   const released = new Promise((resolve) => (release = resolve));
-  scene.intercept((file) => (file === '/pkg/missions.json' ? released : undefined));
+  scene.intercept((file) => (file === '/pkg/lessons.json' ? released : undefined));
   const page = await scene.open();
   await untilHead(page);
   await page.locator('#scenario').click();

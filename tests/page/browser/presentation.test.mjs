@@ -1,10 +1,12 @@
-// Guided presentations in an embedded element: a tour, or selected frames.
+// Slides in an embedded element: a lesson, or selected frames.
 //
-// Needs: element, raft
+// Needs: element, raft, checker
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drawn, focused, press, textOf, textsOf, until } from '../../support/browser/lab.mjs';
+import { answer, slidesOf, untilCards } from '../../support/browser/slides.mjs';
+import { EXAMPLE } from '../../support/example-lesson.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /**
@@ -26,56 +28,63 @@ async function openWith(open, properties, width) {
   return page;
 }
 
-const GO = '.guide-go[aria-disabled="false"]';
-
-/** The text of a part of the tour's card, or null while the card is busy. */
-const idleText = (page, selector) =>
-  ask(
-    page,
-    ({ shadowRoot }, go, part) => shadowRoot.querySelector(go) && shadowRoot.querySelector(part)?.textContent,
-    GO,
-    selector,
-  );
-
-eachBrowser.short('an element runs a tour and continues to the next, also on a phone', async ({ open }) => {
+eachBrowser.short('an element runs a lesson and continues to the next, also on a phone', async ({ open }) => {
   const page = await openWith(open, { tour: '4-one-vote-each/2' }, 360);
-  const untilAt = (/** @type {string} */ words) =>
-    poll(() => idleText(page, '.guide')).satisfies((text) =>
-      assert.ok(text?.includes(words), `the card says “${words}”`),
-    );
-  await untilAt('Aïcha voted twice');
+  await poll(async () => (await untilCards(page, 3)).verdict).equal('The answer: Both.');
   await assertAccessible(page, 'consensus-lab');
-  const isApart = () =>
-    ask(page, ({ shadowRoot }) => {
-      const boxes = [...shadowRoot.querySelectorAll('.player > button')]
-        .filter((button) => button.checkVisibility())
-        .map((button) => button.getBoundingClientRect());
-      const overlap = (one, other) =>
-        Math.min(one.right, other.right) > Math.max(one.left, other.left) + 1 &&
-        Math.min(one.bottom, other.bottom) > Math.max(one.top, other.top) + 1;
-      return boxes.length > 1 && boxes.every((one, at) => boxes.slice(0, at).every((other) => !overlap(one, other)));
-    });
-  await poll(isApart).ok('no button of the player covers another');
-  await press(page, GO);
-  await untilAt('Aïcha refuses the second');
-  await poll(() => ask(page, (element) => element.branch)).equal(1);
-  await press(page, GO);
-  await untilAt('3 of 7');
-  await poll(() => focused(page)).match(/^button: Crash Aïcha/, 'Enter would continue');
-  for (const place of ['4 of 7', '5 of 7', '6 of 7', '7 of 7']) {
-    await press(page, '.guide-skip');
-    await untilAt(place);
-  }
-  await press(page, GO);
-  await untilAt('Next lesson');
-  await press(page, GO);
-  await untilAt('1 of 8');
+  await press(page, '.slides .forward');
+  await answer(page, 'Replay');
+  await untilCards(page, 4);
+  await poll(() => ask(page, ({ rulesNow }) => rulesNow.vote_once)).equal(true);
+  await poll(() => focused(page)).equal('button: Forward', 'Enter would continue');
+  await ask(page, (element) => element.step(40));
+  await answer(page, 'Next lesson');
+  await untilCards(page, 1);
   await poll(() => ask(page, (element) => element.getAttribute('tour'))).equal('raft/5-yesterdays-leader');
 });
 
-eachBrowser('selected frames are stepped through like slides, and all are printed', async ({ open, browserName }) => {
+eachBrowser('a lesson of one’s own is embedded as a script, and its goal opens the lab', async ({ open }) => {
+  const page = await openWith(open, { script: EXAMPLE }, 1100);
+  const { title, prompt } = await untilCards(page, 1);
+  assert.deepEqual([title, prompt[0]], ['Who leads?', 'Who will win?']);
+  await ask(page, (element) => element.step(1));
+  await untilCards(page, 2);
+  await ask(page, (element) => element.step(2));
+  await poll(() => textOf(page, '.goal p')).match(/^Goal · 0 actions · par 2 Leave the cluster/);
+  await ask(page, (element) => {
+    element.script = 'protocol raft\nnodes a b\nrun 1s';
+  });
+  await poll(() => textsOf(page, '.goal, .slides')).deepEqual([]);
+});
+
+eachBrowser('`frames` reveals one card for each press, and the run follows', async ({ open }) => {
+  const page = await openWith(open, { scenario: 'raft/story-first-minute', frames: '5,13,39' }, 1100);
+  await untilCards(page, 1);
+  await press(page, '.slides .forward');
+  await page.keyboard.press('PageDown');
+  await untilCards(page, 3);
+  await until(page, ({ frame }) => frame === 39);
+  await page.keyboard.press('PageUp');
+  await untilCards(page, 2);
+  await until(page, ({ frame }) => frame === 13);
+  await assertAccessible(page, 'consensus-lab');
+  await ask(page, (element) => element.seek(5));
+  await untilCards(page, 1);
+  await ask(page, (element) => element.step(1));
+  await untilCards(page, 2);
+  await page.evaluate(() => dispatchEvent(new Event('beforeprint')));
+  await poll(async () => (await textsOf(page, '.printout .moment')).length).equal(3);
+  await ask(page, (element) => element.setAttribute('controls', 'full'));
+  await poll(() => slidesOf(page)).equal(null);
+});
+
+eachBrowser('with a view, selected frames are its stops, and all are printed', async ({ open, browserName }) => {
   // The printable width of A4.
-  const page = await openWith(open, { scenario: 'raft/story-first-minute', frames: '5,13,39', speed: 'top' }, 700);
+  const page = await openWith(
+    open,
+    { scenario: 'raft/story-first-minute', frames: '5,13,39', view: 'table', speed: 'top' },
+    700,
+  );
   await ask(page, (element) => element.setAttribute('columns', 'term,role'));
   await drawn(page);
   await poll(async () => (await textsOf(page, '.state thead th')).join().replace(',Election timeout', '')).match(
@@ -109,37 +118,4 @@ eachBrowser('selected frames are stepped through like slides, and all are printe
       .map((cell) => cell.textContent),
   );
   assert.deepEqual(cut, []);
-});
-
-/** Waits until the tour's card is idle and has this title. */
-const untilTitled = (page, title) => poll(() => idleText(page, '.guide-title')).equal(title);
-
-eachBrowser('a tour’s card follows a reader who moves through the run without its button', async ({ open }) => {
-  const page = await openWith(open, { tour: '7-figure-8' });
-  await untilTitled(page, 'An entry on two nodes');
-  const start = await ask(page, (element) => element.frame);
-  await ask(page, async (element) => {
-    await element.lab.advance({ untilMs: 7900, eventsMax: 1000 });
-    await element.seek(element.lab.frameAt(7900, 'all'));
-  });
-  await untilTitled(page, 'An old entry on a majority');
-  await page.$eval('consensus-lab', (element, frame) => element.seek(frame), start);
-  await untilTitled(page, 'An entry on two nodes');
-});
-
-eachBrowser('a tour’s card describes a fix only while its branch is shown', async ({ open }) => {
-  const page = await openWith(open, { tour: '3-why-more-than-half/4' });
-  const [problem, fix] = ['A confirmed write has vanished', 'The client has to wait'];
-  await untilTitled(page, problem);
-  // The fix is replayed to the chapter's moment, wherever the reader has gone.
-  await ask(page, (element) => element.seek('100%'));
-  await press(page, GO);
-  await untilTitled(page, fix);
-  await ask(page, (element) => element.show(0));
-  await untilTitled(page, problem);
-  await press(page, GO);
-  await untilTitled(page, fix);
-  await poll(() => ask(page, ({ status }) => [status.branch, status.branches.length, status.timeMs])).deepEqual([
-    1, 2, 4020,
-  ]);
 });

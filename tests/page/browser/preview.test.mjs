@@ -1,9 +1,11 @@
 // Writing a story: `consensus-lab serve` follows its file, and the page's editor keeps the place too.
 //
-// Needs: page, watercraft, editor
+// Needs: page, raft, watercraft, editor
 
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drop, openEditor, press, reload, textOf, until, write } from '../../support/browser/lab.mjs';
+import { answer, slidesOf, untilCards } from '../../support/browser/slides.mjs';
+import { EXAMPLE } from '../../support/example-lesson.mjs';
 import { poll } from '../../support/poll.mjs';
 import { withServedScript } from '../../support/served.mjs';
 
@@ -110,4 +112,22 @@ eachBrowser('the editor keeps the place in a story, and the run if a table never
   await poll(() => page.$eval('#diagnostic', ({ hidden, textContent }) => !hidden && textContent)).match(
     new RegExp(`^Line ${broken.split('\n').length}\\b`),
   );
+});
+
+eachBrowser.main('a served lesson follows each save, and keeps its card', async ({ open }) => {
+  await withServedScript(EXAMPLE, async (url, save) => {
+    const page = await visit(open, url);
+    await untilCards(page, 1);
+    await answer(page, 'Both');
+    await untilCards(page, 2);
+    const cards = async () => (await slidesOf(page))?.cards;
+
+    save(EXAMPLE.replace('Term 1 has two leaders', 'Both have won'));
+    await poll(cards).deepEqual(['Two nodes ask for votes', 'Both have won']);
+
+    save(EXAMPLE.replace('animate', 'animated'));
+    await poll(() => warning(page)).match(/cannot be run\. Line \d+\b.*animated/);
+    await poll(cards).deepEqual(['Two nodes ask for votes', 'Both have won']);
+    await leave(page);
+  });
 });

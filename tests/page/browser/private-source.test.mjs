@@ -84,8 +84,7 @@ eachBrowser.main('only a link, an embed and a saved run carry the source, and th
   await untilToast(page, /^Copied the link.* contains the whole source of the protocol “toy”\.$/);
 
   await openExports(page);
-  await choice(entries.indexOf('Slides …'));
-  await page.locator('#share-menu .main-button:not(#share)').click();
+  await choice(entries.indexOf('Slides (HTML)'));
   const slides = await next();
   assert.ok(slides.includes('#v5.') && !slides.includes('homework'));
 

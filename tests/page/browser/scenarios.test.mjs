@@ -100,8 +100,8 @@ eachBrowser.slow(
     await page.waitForSelector('#scenario:not([disabled])');
     await page.focus('#scenario');
     await page.keyboard.press('ArrowDown');
-    // Tours load later, and the list is then rebuilt.
-    await page.waitForSelector('#scenarios [data-id^="tour "]');
+    // Lessons load later, and the list is then rebuilt.
+    await page.waitForSelector('#scenarios [data-id^="lesson "]');
     const look = () =>
       page.evaluate(() => {
         const field = /** @type {HTMLInputElement} */ (document.querySelector('#scenario'));
@@ -135,7 +135,7 @@ eachBrowser.slow(
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('log_term_vote long stale');
     await poll(look).satisfies((few) => {
-      assert.deepEqual(few.options, [few.active, '6. Logs that disagree · 9 min'], 'the hit, and its tour');
+      assert.deepEqual(few.options, [few.active, '6. Logs that disagree · 9 min'], 'the hit, and its lesson');
       assert.equal(few.active, '✗ fig-2 · A long log of stale entries wins the election');
       assert.match(few.count, /^2 found/);
     });

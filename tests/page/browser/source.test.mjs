@@ -166,16 +166,11 @@ eachBrowser('the source is in no link, store, export or print, and in no other r
     let count = 0;
     for (const [index, entry] of entries.entries()) {
       // A PNG is made from the SVG.
-      if (/^(PNG|Print|Slides)/.test(entry)) continue;
+      if (/^(PNG|Print)/.test(entry)) continue;
       await page.$$eval('#share-menu details button', (all, at) => all[at].click(), index);
       count += 1;
       await poll(exportCount).equal(count);
     }
-    await page.$$eval('#share-menu details button', (all, at) => all[at].click(), entries.indexOf('Slides …'));
-    await page.waitForSelector('#share-menu input[type="checkbox"]');
-    await page.$eval('#share-menu [type="submit"]', (save) => save.click());
-    count += 1;
-    await poll(exportCount).equal(count);
     texts.push(...(await page.evaluate(() => Promise.all(window.exported))));
     assert.ok(count >= 15 && texts.filter((text) => text.includes('client.go:7')).length > 3, entries.join());
     for (const text of texts) assert.ok(!text.includes(SECRET), text.slice(0, 200));

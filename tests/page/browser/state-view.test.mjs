@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, choose, drawn, oneTable, settle, textOf, textsOf, untilHead } from '../../support/browser/lab.mjs';
+import { ask, drawn, oneTable, textOf, textsOf, untilHead } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {typeof import('../../support/browser/state-view.js').stage} Stage */
@@ -176,12 +176,6 @@ eachBrowser.slow('it-chain and the sockets have diagrams, and Raft does not load
 
   const tree = await at('pocket/p-30-09-nodes', Number.MAX_SAFE_INTEGER);
   await poll(async () => (await textsOf(tree, '.tree .reached')).length).equal(8);
-
-  await choose(tree, 'Telling everybody');
-  await tree.waitForSelector('#lab[ready] > .guide .guide-go:not([aria-disabled="true"])');
-  await settle(tree);
-  await poll(() => textsOf(tree, '.diagram figcaption b')).deepEqual(['Broadcast n01#1'], 'a tour shows only the tree');
-  await poll(async () => (await textsOf(tree, '.tree .reached')).length).equal(26);
 
   const raft = await at('raft/fig-8', 9);
   const loaded = await raft.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));

@@ -1,19 +1,16 @@
-// Tools for teachers and engineers: tours, search, ladders, link settings and exports.
+// Tools for teachers and engineers: search, ladders, link settings and exports.
 //
 // Needs: page, raft, checker, editor
 
 import assert from 'node:assert/strict';
 import { readLink } from '../../../www/lab/run/saved/link.js';
-import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
-  choose,
   chooseRequest,
   drawn,
-  explore,
   oneTable,
   openExports,
-  pageOverflow,
   press,
   pressDuring,
   runOn,
@@ -27,13 +24,14 @@ import {
   untilInShadow,
   view,
 } from '../../support/browser/lab.mjs';
+import { untilCards } from '../../support/browser/slides.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
 /** Opens a scenario, played to its end and shown at a frame. @param {Page} page @param {number} frame */
 async function standAt(page, frame) {
-  await explore(page);
+  await untilHead(page);
   await ask(
     page,
     async (element, at) => {
@@ -44,109 +42,6 @@ async function standAt(page, frame) {
     frame,
   );
 }
-
-eachBrowser.short('a tour is found in the library, and its button does what it says', async ({ open }) => {
-  const page = await open(LESSON_ONE);
-  await page.waitForSelector('#scenario:not([disabled])');
-  await page.locator('#scenario').click();
-  // The list is rebuilt once the lessons have loaded.
-  await page.waitForSelector('#scenarios:not([aria-busy])');
-  // From a cold start the third press is inside a tour.
-  await page.locator('[data-id="tour raft/4-one-vote-each"]').click();
-  // The first lesson stays in the page, with the same button, until the chosen one has opened.
-  const go = '#lab .guide[aria-label="Lesson"] .guide-go[aria-disabled="false"]';
-  await page.waitForSelector(go);
-  await poll(() => page.$eval('#lab .guide-text', (text) => text.textContent)).match(
-    /^Michel and Jean-Pierre have timed/,
-  );
-  await assertAccessible(page);
-  await page.locator(go).click();
-  await page.waitForSelector('#lab .guide-head ::-p-text(2 of 7)');
-  await poll(() => ask(page, (element) => element.hasAttribute('failed'))).ok();
-  await page.locator(go).click();
-  await poll(() => page.$eval(go, (button) => button.textContent)).equal('Next');
-  await poll(() => page.$eval('#lab .guide-text', (text) => text.textContent ?? '')).match(/^Aïcha refuses the second/);
-  await poll(() => ask(page, (element) => element.branch)).equal(1, 'the original run is kept as a branch');
-  await settle(page);
-  const isBranchAnnounced = await ask(page, ({ shadowRoot }) =>
-    shadowRoot?.querySelector('.branched')?.checkVisibility(),
-  );
-  assert.equal(isBranchAnnounced, false);
-  await page.locator(go).click();
-  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(3 of 7)');
-  await page.waitForSelector(go);
-  await poll(() => page.$eval(go, (button) => button === document.activeElement)).ok('Enter would continue');
-  await page.locator('#lab .guide-back').click();
-  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(2 of 7)');
-  await page.locator('#scenario').click();
-  await poll(() => page.$eval('[data-id="tour raft/4-one-vote-each"]', (one) => one.textContent ?? '')).match(
-    /2 of 7 done/,
-  );
-  await page.keyboard.press('Escape');
-  await page.evaluate(() => location.assign('#raft/4-one-vote-each/7'));
-  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(7 of 7)');
-  await page.locator(go).click();
-  await page.waitForSelector('#lab .guide-go[data-leaves]');
-  await page.locator('#tools').click();
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.head-offers > button')?.checkVisibility());
-  await poll(() => textOf(page, '.head-offers > button')).match(/^Crash /);
-});
-
-/** The mission's status. @param {Page} page @param {string} words */
-async function untilScore(page, words) {
-  await poll(() => page.$eval('#lab .mission .guide-head span', (score) => score.textContent)).equal(words);
-}
-
-eachBrowser.slow('a mission counts actions, gives hints, and compares with par', async ({ open }) => {
-  const page = await open(LESSON_ONE, { width: 360, height: 740 });
-  await page.waitForSelector('#scenario:not([disabled])');
-  await page.locator('#scenario').click();
-  await page.locator('[data-section="tours"]').click();
-  await page.waitForSelector('[role="option"][data-id^="mission "]');
-  await choose(page, 'mission raft/1-two-leaders');
-  await untilScore(page, '0 actions · par 6');
-  await settle(page);
-  await drawn(page);
-  const pressIn = (/** @type {string} */ words) => page.locator(`#lab .mission button::-p-text(${words})`).click();
-  await pressIn('Hint');
-  await pressIn('Next hint (2 of 3)');
-  await pressIn('Next hint (3 of 3)');
-  await poll(() => page.$eval('.guide-hint', (hint) => hint.textContent)).equal('Begin with a timeout at Michel.');
-  await assertAccessible(page, '.mission');
-  const overflow = await pageOverflow(page);
-  assert.equal(overflow, 0);
-  const lines = [
-    'force no_leader at Michel',
-    'deliver RequestVote Michel -> Jean-Pierre',
-    'deliver RequestVoteResponse Jean-Pierre -> Michel',
-    'force no_leader at Aïcha',
-    'deliver RequestVote Aïcha -> Jean-Pierre',
-    'deliver RequestVoteResponse Jean-Pierre -> Aïcha',
-  ];
-  for (const [index, line] of lines.entries()) {
-    // The panel with the choices opens automatically.
-    await press(page, `.choose[title="${line}"]`);
-    const actions = index === 0 ? '1 action' : `${index + 1} actions`;
-    await untilScore(page, `${index === 5 ? '★★★ ' : ''}${actions} · par 6`);
-  }
-  await poll(() => page.$eval('#lab .guide-text', (text) => text.textContent ?? '')).match(
-    /^Done with 6 actions\. The checker/,
-  );
-  // “Show me” plays the next mission’s solution, which earns no star.
-  await pressIn('Next lesson');
-  await untilScore(page, '0 actions · par 8');
-  await settle(page);
-  await drawn(page);
-  await pressIn('Show me');
-  await untilScore(page, '8 actions · par 8');
-  await page.locator('#scenario').click();
-  await page.waitForSelector('#scenarios:not([aria-busy])');
-  const options = () => page.$$eval('[role="option"]', (all) => all.map((one) => one.textContent));
-  const listed = await poll(options).satisfies((all) =>
-    assert.ok(all.some((text) => text.startsWith('★★★ Elect two leaders in one term'))),
-  );
-  assert.equal(listed.filter((text) => text.startsWith('★')).length, 1);
-});
 
 eachBrowser('a condition becomes a column with each node’s previous and current value', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`);
@@ -426,7 +321,7 @@ eachBrowser('random faults find a violation, which is shrunk to a few faults', a
   assert.equal(outcome.status, 'broken');
 });
 
-eachBrowser.slow('key moments are exported as offline slides with keyboard navigation', async ({ open }) => {
+eachBrowser.slow('the cards are exported as offline slides with the keys of Present', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`);
   await standAt(page, 13);
   await page.evaluate(() => {
@@ -453,18 +348,12 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
   };
   await openExports(page);
   await inMenu('Slides');
-  await page.waitForSelector('#share-menu form');
-  await assertAccessible(page);
-  const chosen = await page.$$eval('#share-menu input:checked', (all) => all.length);
-  assert.ok(chosen > 2 && chosen <= 20, `${chosen} moments are chosen`);
-  await page.locator('#share-menu li input').click();
-  await inMenu(`Save ${chosen - 1} slide`);
   await page.waitForFunction(() => 'saved' in window);
   const text = await page.evaluate(() => /** @type {Promise<string>} */ (/** @type {any} */ (window).saved));
   await settle(page);
   const position = await ask(page, (element) => element.frame);
   assert.equal(position, 13, 'the position is unchanged');
-  assert.doesNotMatch(text, /\ssrc=|@import|url\(/, 'nothing is fetched');
+  assert.doesNotMatch(text, /\ssrc=|@import|url\(|fetch\(/, 'nothing is fetched');
   await openExports(page);
   await page.locator('#share-menu ::-p-text(PNG)').click();
   await until(page, async () => /^.PNG/.test(await /** @type {any} */ (window).saved));
@@ -495,22 +384,14 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
 
   const slides = await open('/tests/data/pages/blank.html');
   await slides.setContent(text);
-  const shown = () =>
-    slides.$$eval('section', (all) =>
-      all.flatMap((one, place) => (one.checkVisibility() ? [`${place}: ${one.querySelector('h1')?.textContent}`] : [])),
-    );
-  const [first, ...others] = await shown();
-  assert.match(first ?? '', /^0: /);
-  assert.deepEqual(others, []);
+  await untilCards(slides, 1, '#1.1');
   await slides.keyboard.press('PageDown');
-  await poll(async () => (await shown()).join()).match(/^1: /);
+  await untilCards(slides, 2, '#1.2');
   await slides.keyboard.press('End');
-  await poll(async () => (await shown()).join()).match(new RegExp(`^${chosen}: `), 'the failure has a second slide');
-  assert.match(text, /How it happened.*With the rule on/s);
-  await poll(() => slides.$eval('.end a', (link) => /** @type {HTMLAnchorElement} */ (link).href)).match(/#/);
-  await slides.keyboard.press('Home');
-  await slides.keyboard.press('n');
-  await poll(() => slides.$eval('aside', (notes) => notes.checkVisibility())).ok();
+  await untilInShadow(slides, 'main >>> .is-failing:not([data-cover])');
+  await slides.evaluate(() => location.assign('#1.2'));
+  await untilCards(slides, 2, '#1.2');
+  await poll(() => slides.$eval('main >>> .slides-actions a', ({ href }) => href)).match(/#v5\./);
   await assertAccessible(slides);
 });
 
@@ -531,7 +412,7 @@ eachBrowser(
     }
     await page.locator('#share-more').click();
     await page.locator('#share-menu ::-p-text(Present)').click();
-    await page.waitForSelector('html[data-present]');
+    await page.waitForSelector('html[data-present] #lab[data-card]');
     await drawn(page);
     await page.keyboard.press(' ');
     await until(page, (element) => element.frame > 13 && element.hasAttribute('data-present'));
@@ -559,11 +440,13 @@ eachBrowser('the presenter’s notes open in a separate window', async ({ open }
   const notes = () => page.$eval('iframe', (frame) => frame.contentDocument?.body.textContent ?? '');
   await page.evaluate(() => document.body.focus());
   await page.keyboard.press('p');
-  await page.waitForSelector(':root[data-present]');
+  await page.waitForSelector('#lab[data-card]');
+  await page.keyboard.press('Home');
+  await untilCards(page, 1);
   await page.evaluate(() => window.entering.catch(() => {}));
   await page.keyboard.press('n');
   await settle(page);
-  const sentence = await ask(page, (element) => element.lab?.frame().sentence ?? '');
+  const sentence = await textOf(page, '.slides [aria-current] h3');
   const text = await poll(notes).satisfies((shown) => {
     assert.ok(shown.includes(sentence), sentence);
     assert.match(shown, /^\d:\d\d/);
@@ -572,8 +455,7 @@ eachBrowser('the presenter’s notes open in a separate window', async ({ open }
   await page.$eval('iframe', (frame) => {
     frame.contentDocument?.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
   });
-  await until(page, (element) => element.frame > 13);
-  await poll(() => ask(page, (element) => element.lab?.frame().sentence)).equal(next);
+  await poll(async () => (await untilCards(page, 2)).cards[1]).equal(next.replace(/\s/g, ' '));
   // Browsers leave full screen when a second window opens; the presentation must continue.
   await page.evaluate(async () => {
     if (!document.fullscreenElement) return;

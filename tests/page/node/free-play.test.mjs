@@ -1,4 +1,4 @@
-// Leaving a tour: the run continues from the shown moment, without the script's later actions and its assertions.
+// Leaving a lesson: the run continues from the shown moment, without the script's later actions and its assertions.
 //
 // Needs: raft, watercraft, itchain, pocket, plugin
 // Tier: long
@@ -6,14 +6,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { freePlayFrom } from '../../../www/lab/run/guides/free-play.js';
+import { freePlayFrom } from '../../../www/lab/run/lessons/free-play.js';
 import { withJournal } from '../../../www/lab/run/saved/journal.js';
 import { toMoment } from '../../../www/lab/run/time/moment.js';
 import { reopenRecord } from '../../../www/lab/run/reopen.js';
-import { scriptOf, tryOut } from '../../../www/lab/run/guides/chapter.js';
-import { allTours } from '../../../xtask/build/tours.mjs';
+import { allLessons } from '../../../xtask/build/lessons.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { openLab } from '../../support/core.mjs';
+import { readLesson } from '../../support/lessons.mjs';
 
 const alive = () => new AbortController().signal;
 const scenario = (id) => readFileSync(new URL(`../../scenarios/${id}.txt`, import.meta.url), 'utf8');
@@ -29,19 +29,16 @@ function shown(lab) {
   return { frame, timeMs, fingerprint, cells: rows.map(({ cells }) => cells.map(({ text }) => text)) };
 }
 
-for (const { id, chapters } of allTours()) {
-  test(`free play starts at the shown moment of ${id}`, async () => {
-    for (const chapter of sampled(chapters, (_, at) => at === chapters.length - 1)) {
-      const lab = withJournal(await openLab(await scriptOf(scenario(chapter.scenario), chapter), { seed: '1' }));
-      const assertSame = async () => {
+for (const { id, text } of allLessons()) {
+  test(`free play starts at the selected card of ${id}`, async () => {
+    for (const { script } of (await readLesson(text)).parts.flat()) {
+      const lab = withJournal(await openLab(script));
+      for (const { frame, headline } of sampled(lab.writtenTables(), (_, at) => at === 0)) {
+        await toMoment(lab, `frame ${frame}`, alive());
         const free = await leave(lab);
-        assert.deepEqual([shown(free.lab), free.notices], [shown(lab), []], chapter.title);
+        assert.deepEqual([shown(free.lab), free.notices], [shown(lab), []], headline);
         free.lab.dispose();
-      };
-      await toMoment(lab, chapter.at, alive());
-      await assertSame();
-      await tryOut(lab, chapter, alive());
-      await assertSame();
+      }
       lab.dispose();
     }
   });

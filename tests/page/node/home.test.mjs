@@ -9,11 +9,11 @@ import { offersOf } from '../../../www/lab/element/actions/declared-offers.js';
 import { layOutRing } from '../../../www/viewer/picture/layout.js';
 import { allHomes } from '../../../xtask/build/homes.mjs';
 import { allScenarios } from '../../../xtask/build/scenarios.mjs';
-import { allTours } from '../../../xtask/build/tours.mjs';
+import { allLessons } from '../../../xtask/build/lessons.mjs';
 import { clusterOf } from '../../support/cards.mjs';
 import { openLab } from '../../support/core.mjs';
 
-const addresses = [...allScenarios(), ...allTours()].map(({ id }) => `#${id}`);
+const addresses = [...allScenarios(), ...allLessons()].map(({ id }) => `#${id}`);
 const PAUSES_MS = [200, 1000, 5000];
 
 for (const home of allHomes()) {

@@ -3,9 +3,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { missionEntry, scenarioEntry, search, tourEntry } from '../../../www/page/library/library.js';
-import { allMissions } from '../../../xtask/build/missions.mjs';
-import { allTours } from '../../../xtask/build/tours.mjs';
+import { scenarioEntry, search, lessonEntry } from '../../../www/page/library/library.js';
+import { allLessons } from '../../../xtask/build/lessons.mjs';
 
 const FOLDER = new URL('../../scenarios/', import.meta.url);
 const lineOf = (/** @type {string} */ text, /** @type {string} */ word) =>
@@ -25,20 +24,19 @@ const scenarios = ['raft', 'watercraft', 'itchain', 'pocket'].flatMap((protocol)
       };
     }),
 );
-const tours = allTours();
+const lessons = allLessons();
 const entries = [
-  ...tours.map((tour) => tourEntry(tour)),
-  ...allMissions().map((mission) => missionEntry(mission)),
-  ...scenarios.map((scenario) => scenarioEntry(scenario, new Map(), tours)),
+  ...lessons.map((lesson) => lessonEntry(lesson)),
+  ...scenarios.map((scenario) => scenarioEntry(scenario, new Map(), lessons)),
 ];
 
 test('twenty-two typical queries have the expected first hit', () => {
   const wanted = [
     ['raft/fig-8', 'raft/fig-8'],
-    ['beginner', 'tour raft/1-first-steps'],
-    ['tutorial', 'tour raft/1-first-steps'],
-    ['one node to three', 'tour raft/2-build-raft-card-by-card'],
-    ['more than half', 'tour raft/3-why-more-than-half'],
+    ['beginner', 'lesson raft/1-first-steps'],
+    ['tutorial', 'lesson raft/1-first-steps'],
+    ['one node to three', 'lesson raft/2-build-raft-card-by-card'],
+    ['more than half', 'lesson raft/3-why-more-than-half'],
     ['figure 8', 'raft/fig-8'],
     ['two against two', 'raft/story-two-two'],
     ['double vote', 'raft/r-vote-once'],
@@ -54,21 +52,18 @@ test('twenty-two typical queries have the expected first hit', () => {
     ['half-open socket', 'pocket/r-probe-silence'],
     ['pre_vote', 'raft/f-disruptive-return'],
     ['minority commits nothing', 'raft/x-partition-two-three'],
-    ['puzzle', 'mission raft/1-two-leaders'],
-    ['make d forget', 'mission watercraft/2-make-d-forget-e'],
+    ['puzzle', 'lesson raft/1-two-leaders'],
+    ['make d forget', 'lesson watercraft/2-make-d-forget-e'],
   ];
   const found = wanted.map(([query = '']) => [query, search(entries, query)[0]?.id]);
   assert.deepEqual(found, wanted);
 });
 
-test('the tour that covers the first hit ranks second, and is listed once', () => {
+test('the lesson that covers the first hit ranks second, and is listed once', () => {
   for (const query of ['figure 8', 'crossed dials', 'double vote']) {
     const ids = search(entries, query).map(({ id }) => id);
-    const tour = tours.find(({ id }) => `tour ${id}` === ids[1]);
-    assert.ok(
-      tour?.covers === ids[0] || tour?.chapters.some(({ scenario }) => scenario === ids[0]),
-      `${query}: ${ids}`,
-    );
+    const lesson = lessons.find(({ id }) => `lesson ${id}` === ids[1]);
+    assert.ok(lesson?.covers.includes(ids[0]), `${query}: ${ids}`);
     assert.equal(new Set(ids).size, ids.length);
   }
   assert.deepEqual(search(entries, 'xyzzy'), []);

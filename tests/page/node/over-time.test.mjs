@@ -54,6 +54,7 @@ test('a short node name is set apart, but not the article or a quotation', () =>
       .map((part) => (part.kind === '' ? part.text : `[${part.text}]`))
       .join('');
   assert.equal(marked('a sends a heartbeat to b and Michel'), '[a] sends a heartbeat to [b] and Michel');
+  assert.equal(marked('after a yes, a may wait'), 'after a yes, [a] may wait');
   assert.equal(marked('b votes for a in term 2.'), '[b] votes for [a] in [term 2].');
   assert.equal(marked('a client sent “write a=1” to a.'), 'a client sent “write a=1” to [a].');
   assert.equal(marked('a heard no heartbeat, so a got a vote'), '[a] heard no heartbeat, so [a] got a vote');

@@ -6,10 +6,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { aimAtPauses, dropAim } from '../../../www/lab/element/playback/goal.js';
-import { minorMarks } from '../../../www/page/share/slides.js';
+import { minorMarks, mostImportant } from '../../../www/page/share/main-marks.js';
 import { createPlayback } from '../../../www/lab/run/play/playback.js';
 import { createQueue } from '../../../www/lab/run/play/queue.js';
-import { mostImportant } from '../../../www/lab/text/slides.js';
 import { openLab } from '../../support/core.mjs';
 import { createTicker } from '../../support/fake-playback.js';
 

@@ -32,11 +32,11 @@ test('a scenario that is found names its protocol', () => {
 });
 
 test('a tab lists its own and the shared entries, and a search covers all tabs', () => {
-  const shelves = /** @type {const} */ ([undefined, 'tours', 'search']);
+  const shelves = /** @type {const} */ ([undefined, 'lessons', 'search']);
   const groups = GROUPS.map((group, at) => Object.assign({ ...group }, at > 0 && { tab: shelves[at] }));
-  const ids = (/** @type {string} */ wanted, /** @type {'tours' | 'runs'} */ tab) =>
+  const ids = (/** @type {string} */ wanted, /** @type {'lessons' | 'runs'} */ tab) =>
     filterGroups(groups, wanted, tab).flatMap(({ entries }) => entries.map(({ id }) => id));
-  assert.deepEqual(ids('', 'tours'), ['', 'one/a-1', 'one/a-1-more']);
+  assert.deepEqual(ids('', 'lessons'), ['', 'one/a-1', 'one/a-1-more']);
   assert.deepEqual(ids('', 'runs'), ['']);
   assert.deepEqual(ids('aicha', 'runs'), ['one/a-1', 'two/a-1']);
 });

@@ -18,8 +18,8 @@ it('an address alone decides its route', () => {
     '#raft/fig-8': 'scenario raft/fig-8',
     '#raft/fig-8/broken': 'unknown raft/fig-8/broken',
     '#w-08': 'scenario w-08',
-    '#raft/4-one-vote-each/2': 'guide raft/4-one-vote-each/2',
-    '#raft/story-first-steps': 'guide raft/1-first-steps',
+    '#raft/4-one-vote-each/2': 'lesson raft/4-one-vote-each/2',
+    '#raft/story-first-steps': 'lesson raft/1-first-steps',
     '#live': 'live live',
     '#v2.abc': 'link v2.abc',
   };

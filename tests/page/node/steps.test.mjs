@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { explainOnce } from '../../../www/lab/run/failure/explain-once.js';
-import { toSlides } from '../../../www/lab/text/slides.js';
 import { lineWords, stepRows, withFailure } from '../../../www/lab/text/step-text.js';
 import { changesShown } from '../../../www/lab/view/parts/step-row.js';
 import { pageOf } from '../../../www/lab/view/failure/step-list.js';
@@ -54,7 +53,7 @@ test('a brief change keeps a tuple whole, and finds the field that differs withi
   );
 });
 
-test('each of a thousand rows is on its page, and on a slide as text', () => {
+test('each of a thousand rows is on its page', () => {
   const steps = Array.from({ length: 1000 }, (_, index) => step(index + 1, [change('log', '', '<x>')]));
   const explanation = { headline: 'Two leaders', steps, reads: [], rules: [], stepsSummary: '' };
   const rows = stepRows(explanation, 0);
@@ -62,14 +61,6 @@ test('each of a thousand rows is on its page, and on a slide as text', () => {
     [0, 500, 501, 2000].map((frame) => Object.values(pageOf({ rows, frame })).join()),
     ['0,500', '0,500', '500,1000', '500,1000'],
   );
-  const slide = { time: '', headline: '', text: '', card: '', notes: [], explanation };
-  const slides = toSlides({ title: '', link: '', slides: [slide] }, '').split('<section');
-  const counts = slides.map((html) => html.split('log – → &lt;x&gt;').length - 1);
-  assert.equal(
-    counts.reduce((sum, count) => sum + count),
-    1000,
-  );
-  assert.ok(Math.max(...counts) <= 13);
 });
 
 test('a failure is explained once for all who ask, and again after an error', async () => {

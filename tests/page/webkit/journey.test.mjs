@@ -50,7 +50,7 @@ function heightsOf(_, selector) {
   return { actual, needed: popover.offsetHeight };
 }
 
-/** Leaves the guide, and waits for the run that replaces the guide's. @param {import('./harness.mjs').Page} page */
+/** Leaves the lesson, and waits for the run that replaces the lesson's. @param {import('./harness.mjs').Page} page */
 async function explore(page) {
   await page.click('#tools');
   await page.see('.live-card');
@@ -71,11 +71,11 @@ webkitTest('links lead from one lesson to the next, and a reload then keeps the 
   await page.until(isStored, '');
   await page.screenshot('lesson-1');
   // A lesson saves its address while it is left, and WebKit then freezes the page for the Back button.
-  await page.follow('Raft lessons');
+  await page.follow('Contents');
   await page.screenshot('course');
   await page.follow('From one node to three');
   await page.until(isReady);
-  await page.see('.guide-head', 'Lesson 2');
+  await page.see('.slides-note', 'lesson 2 of 9');
   await page.screenshot('lesson-2');
   const warning = await page.ask(() => document.querySelector('#warning-words').textContent);
   assert.equal(warning, '');

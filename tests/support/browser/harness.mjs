@@ -47,6 +47,8 @@ import { limitFrameRate } from './frame-rate.mjs';
 export const PAGE = '/pkg/page/';
 /** The lab page at the start of the Raft course. */
 export const LESSON_ONE = `${PAGE}#raft/1-first-steps`;
+/** A scripted run of five Raft nodes. */
+export const RAFT_RUN = `${PAGE}#raft/story-first-minute`;
 /** The lab page with a simulated cluster. */
 export const LIVE = `${PAGE}#live`;
 

@@ -99,7 +99,13 @@ export async function continueStored(page) {
 export async function startCourse(page) {
   await untilHead(page);
   await page.locator('#lessons').click();
-  await page.waitForSelector('#lab[ready] > .guide');
+  await page.waitForSelector('#lab[ready][data-lesson]');
+}
+
+/** Continues a lesson's card as free play. @param {Page} page */
+export async function leaveLesson(page) {
+  await page.locator('#tools').click();
+  await page.waitForSelector('#lab[ready]:not([data-lesson])');
 }
 
 /** Waits until the page has shown a toast, which may have gone again. @param {Page} page @param {RegExp} pattern */
@@ -300,16 +306,6 @@ export async function oneTable(page) {
   return page;
 }
 
-/** Removes the guide, if one is showing. Unlike *Tools*, this keeps the script. @param {Page} page */
-export async function explore(page) {
-  await untilHead(page);
-  await page.$eval('#lab', (element) => {
-    element.querySelector(':scope > [slot="guide"]')?.remove();
-    for (const name of ['data-address', 'data-lesson', 'data-led']) element.removeAttribute(name);
-  });
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab:not([data-guided])'));
-}
-
 /** Opens the drawer, if it is closed, with the button of the page or of an embed. @param {Page} page */
 export async function openTools(page) {
   // A failure's explanation opens the drawer when its cards are ready, and a press just then would close it.
@@ -367,7 +363,7 @@ export async function playbackOption(page, selector) {
 
 /** Opens the Rules tab, and unfolds the model checker's form. @param {Page} page */
 export async function openChecker(page) {
-  await explore(page);
+  await untilHead(page);
   await tool(page, 'rules');
   await page.waitForSelector('#checker:not([hidden]) summary');
   if (!(await page.$('.checker-form > details[open]'))) await page.locator('.checker-form summary').click();
@@ -383,7 +379,7 @@ export async function openExports(page) {
 /** Selects a scenario by id in the page header; '' is the live cluster. @param {Page} page @param {string} id */
 export async function choose(page, id) {
   await untilHead(page);
-  // The tours and missions are fetched when the field gets the focus.
+  // The lessons are fetched when the field gets the focus.
   await page.$eval('#scenario', (field) => field.dispatchEvent(new Event('focus')));
   await page.waitForSelector('#scenarios:not([aria-busy])');
   await page.$eval(

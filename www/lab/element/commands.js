@@ -3,7 +3,7 @@
  */
 
 import { addFrames } from './actions/add-frames.js';
-import { addColumn, namedColumns, removeColumn } from './table/columns.js';
+import { addColumn, removeColumn } from './table/columns.js';
 import { loadDetails, loadPanes, loadTools, loadView, loadedDetails, loadedPanes, loadedTools } from './load-parts.js';
 import { hasTools, nameOf, showsTrace } from './scene.js';
 import { note } from './view-state.js';
@@ -40,18 +40,20 @@ export function createCommands(needs) {
     ...drawer({ root, lab, shown, layout, drawing }),
     ...offering({ lab, exclusive, shown, playback, player, actions }),
     'add-frames': ({ text }) => addFrames({ host, lab, exclusive, shown, walk }, text),
+    present: ({ isOn }) => present({ host, root, signal, lab, exclusive, shown, layout, drawing, send }, isOn),
     ...popups({ host, layout, menus, send }),
     ...tools({ root, signal, lab, exclusive, shown, layout, playback, walk, actions, drawing, send }),
   };
   return async (given) => {
     const command = typeof given !== 'string' && given.do === 'seek-target' ? seekTo(given.target) : given;
-    // A guide chooses its columns without the user.
-    shown.isUntouched &&= typeof command !== 'string' && command.do === 'guide-columns';
+    shown.isUntouched = false;
     if (typeof command === 'string') {
       menus.hideMenu();
       await actions.act(command);
       return player.afterAction();
     }
+    if (shown.slides && command.do === 'step' && command.unit !== 'all')
+      return void (await shown.slides.move(command.by));
     // A move to the nearest table that is still due would cancel this one.
     if (command.do.startsWith('seek')) shown.snapFrom = undefined;
     const status = lab.status();
@@ -62,6 +64,14 @@ export function createCommands(needs) {
     if (shown.tab === 'over-time' && !shown.isExact && endsAtTable(command, wasPlaying))
       shown.snapFrom = await exclusive(() => lab.status().frame);
   };
+}
+
+/** A lesson has its slides already, which only change their size. @param {Parameters<typeof import('./extras.js').presentRun>[0]} needs @param {boolean} isOn */
+async function present(needs, isOn) {
+  const { slides, hasGoal } = needs.shown;
+  if (slides?.close && !isOn) slides.close();
+  else if (slides) slides.setLarge(isOn);
+  else if (isOn && !hasGoal) await (await import('./extras.js')).presentRun(needs);
 }
 
 /** @param {import('../view/commands.js').SeekTarget} target @returns {PageCommand} */
@@ -165,7 +175,7 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing,
   /** Where the explanation is below the view, scrolls to one of them. An embed has room for both without its picture. */
   const reveal = (/** @type {HTMLElement} */ part) => {
     if (shown.controls !== 'full') layout.main.scrollTop = layout.side.offsetHeight;
-    else if (!shown.isWide && (shown.isGuided || part === layout.main)) part.scrollIntoView({ block: 'start' });
+    else if (!shown.isWide && part === layout.main) part.scrollIntoView({ block: 'start' });
   };
   return /** @satisfies {Partial<Handlers>} */ ({
     seek: async ({ frame, branch, isEnd }) => {
@@ -183,9 +193,8 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing,
       const { timeMs, endMs } = lab.status();
       return walk.seekTime(Math.max(0, timeMs + endMs * share), true);
     },
-    record: ({ untilMs }) =>
+    record: () =>
       exclusive(async () => {
-        if (untilMs) return lab.advance({ untilMs, eventsMax: Infinity, returns: true });
         const { branch } = lab.status();
         // Each drawing asks, until the recording has begun.
         if (shown.recorded.has(branch)) return lab.status();
@@ -203,7 +212,7 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing,
     failure: async () => {
       await walk.toFailure();
       // The explanation opens again, even if it was put away, and takes the place of an open tool.
-      shown.isExplained ||= (shown.isToolWanted && !shown.isGuided) || null;
+      shown.isExplained ||= shown.isToolWanted || null;
       shown.followed = null;
       // A long table makes the page scroll, which only the lab's own page may do unasked.
       if (!host.hasAttribute('data-framed') || !shown.isWide) return;
@@ -237,7 +246,7 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing,
       shown.seenTables.set(branch, { ...seen, showsMain: true, failure });
       Object.assign(shown, { tab: 'over-time', isToolWanted: false, followed: null });
       // Otherwise the sheet would come back over the cards when the steps are left.
-      if (!shown.isWide && !shown.isGuided) shown.isExplained = false;
+      if (!shown.isWide) shown.isExplained = false;
       await walk.seek(failure);
       reveal(layout.main);
     },
@@ -260,7 +269,6 @@ function playing({ shown, playback, player }) {
     pause: () => playback.pause(),
     toggle: () => (playback.isPlaying() ? playback.pause() : player.playOn()),
     finish: player.finish,
-    'play-until': ({ until }) => player.playUntil(until),
     'pause-on': ({ pause, isOn }) => player.pauseOn(pause, isOn),
     speed: ({ speed }) => chooseSpeed(speed),
     faster: ({ by }) => chooseSpeed(nextSpeed(playback.speed(), by)),
@@ -316,18 +324,12 @@ function viewing({ lab, exclusive, shown, layout }) {
     redraw: () => {},
     observe: ({ onDraw, onTools }) => set({ onDraw, onTools }),
     source: ({ draw }) => set({ drawSource: draw }),
-    since: ({ frame }) =>
-      set({ isUntouched: false, since: { branch: lab.status().branch, frame: lab.status().frame, since: frame } }),
     relation: ({ relation }) => set({ relation }),
     sheet: ({ sheet }) => set({ sheet }),
     'sheet-node': ({ node }) => set({ sheetNode: node }),
     'log-from': ({ from }) => set({ logFrom: from }),
     'log-node': ({ node }) => set({ logNode: node }),
     column: ({ column, isOn }) => shown.columnChoice.set(column, isOn),
-    'guide-columns': ({ columns }) => {
-      if (shown.named.length > 0 && !shown.isNamedByGuide) return;
-      set({ named: namedColumns(lab.setup, columns).places, isNamedByGuide: true });
-    },
     'add-column': ({ condition }) => addColumn({ lab, shown }, condition),
     'remove-column': ({ condition }) => removeColumn({ lab, shown }, condition),
     columns: ({ isAll }) => {
@@ -345,13 +347,13 @@ function viewing({ lab, exclusive, shown, layout }) {
     },
     ruleResults: async () => {
       shown.ruleResults = {};
-      const { listRuleResults, listTours } = await loadEngine();
+      const { listRuleResults, listLessons } = await loadEngine();
       // If these lists fail to load, the rules show their static descriptions.
-      const [ruleResults, tours] = await Promise.all([
+      const [ruleResults, lessons] = await Promise.all([
         listRuleResults?.().catch(() => null),
-        listTours?.().catch(() => null),
+        listLessons().catch(() => null),
       ]);
-      shown.tours = loadedTools()?.toursByRule(tours ?? [], lab.setup) ?? {};
+      shown.lessons = loadedTools()?.lessonsByRule(lessons ?? [], lab.setup) ?? {};
       shown.ruleResults = ruleResults?.[lab.setup.protocol.key] ?? {};
     },
   });
@@ -368,8 +370,7 @@ function drawer({ root, lab, shown, layout, drawing }) {
     },
     tools: ({ isOpen = !hasTools(shown) }) => {
       const hadFocus = layout.toolPanel.contains(root.activeElement);
-      // A mission needs its tools, and has no button that would open them again.
-      shown.isToolWanted = isOpen || (shown.isGuided && shown.isToolWanted);
+      shown.isToolWanted = isOpen;
       // A trace has no tools besides its explanation.
       if (shown.failure !== undefined) shown.isExplained = isOpen && showsTrace(lab);
       if (isOpen) shown.onTools?.();

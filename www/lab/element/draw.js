@@ -50,6 +50,7 @@ export function drawScene(scene) {
   if (shown.controls === 'full') loadedTools()?.drawTools(scene);
   shown.restrict?.(scene);
   shown.onDraw?.();
+  shown.onGoalDraw?.();
 }
 
 /**
@@ -71,7 +72,6 @@ function drawFrame(scene) {
   setAttribute(body, 'data-steps', Boolean(shown.series?.steps));
   setAttribute(body, 'data-few', shown.rowsMax <= FEW_ROWS);
   setAttribute(body, 'data-written', isEmbeddedStory(scene));
-  setAttribute(body, 'data-author', shown.hasAuthor);
   setAttribute(body, 'data-free', shown.isFree);
   setAttribute(body, 'data-skimmed', shown.isSkimmed);
   setAttribute(body, 'data-picture-held', isPictureHeld({ shown }));
@@ -136,10 +136,9 @@ function drawStory(scene, violation) {
       hasWhy: hasWhy(scene, violation),
       struck: shown.struck.get(model.status.branch) ?? null,
       branched: shown.branched,
-      hasDetails: shown.controls === 'full' && !shown.isGuided,
+      hasDetails: shown.controls === 'full',
       // The start of the script's own nodes is not an action that anybody has taken.
-      isInteractive:
-        isInteractive(scene) && !shown.isGuided && !(verb === 'spawn' && scene.lab.setup.cast.includes(subject)),
+      isInteractive: isInteractive(scene) && !(verb === 'spawn' && scene.lab.setup.cast.includes(subject)),
     },
     send,
   );
@@ -148,21 +147,19 @@ function drawStory(scene, violation) {
   const names = frame.rows.map(({ name }) => name);
   // An embed keeps the whole caption, which is that of the static figure it replaces.
   const brief = violation && shown.controls === 'full' ? withoutRepeats(caption, violation) : caption;
-  show(hosts.caption, !shown.hasAuthor);
-  if (!shown.hasAuthor)
-    renderCaption(hosts.caption, {
-      caption: brief,
-      names,
-      since: captionLabel(scene),
-      hasEvents: shown.controls !== 'none',
-    });
-  // A guide may be about to ask whether the cluster still works, and a violation matters more.
-  const health = shown.isGuided || violation ? null : scene.lab.health(frame.frame);
+  renderCaption(hosts.caption, {
+    caption: brief,
+    names,
+    since: captionLabel(scene),
+    hasEvents: shown.controls !== 'none',
+  });
+  // A violation matters more.
+  const health = violation ? null : scene.lab.health(frame.frame);
   renderHealthBadge(layout.health, health?.isStarting ? null : health);
   renderHealthReason(hosts.health, needsHelp(health) ? health : null, names);
   // Where the explanation is beside the table, it says the same.
   const isRepeated = !layout.explanation.hidden && (shown.isWide || shown.controls !== 'full');
-  renderViolation(hosts.violation, { violation: isRepeated ? null : violation, names, isBrief: shown.hasAuthor }, send);
+  renderViolation(hosts.violation, { violation: isRepeated ? null : violation, names }, send);
   setAttribute(hosts.violation, 'data-narrated', violation?.words.startsWith(`${caption.headline}.`));
 }
 
@@ -181,7 +178,7 @@ function captionLabel(scene) {
  * @param {Violation | null} violation
  */
 function hasWhy({ lab, layout, shown, model }, violation) {
-  if (shown.controls === 'none' || shown.isSkimmed || shown.hasAuthor) return false;
+  if (shown.controls === 'none' || shown.isSkimmed) return false;
   if (violation || !layout.explanation.hidden) return false;
   const isBroken = !shown.isFree && model.status.outcome.status === 'broken' && !isChanged(lab, model.marks);
   return isBroken && mainFailureOf(lab, model.marks) !== undefined;

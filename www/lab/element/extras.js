@@ -6,4 +6,5 @@
 export { createComparison } from './views/compare.js';
 export { createSearch } from './views/find.js';
 export { buildRandomFaults } from './tools/random-faults.js';
-export { openChapter } from './tour/tour.js';
+export { openLesson } from './lesson/lesson.js';
+export { presentRun } from './lesson/presentation.js';

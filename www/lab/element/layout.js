@@ -82,12 +82,12 @@ function headOf(send) {
   return { head, title, outcome, rulesOff, offers, toolsButton, about };
 }
 
-/** Two columns: the guide, the view's card and the diagrams; and a failure's steps, or the picture. */
+/** Two columns: a lesson's goal, the view's card and the diagrams; and a failure's steps, or the picture. */
 function mainOf() {
   const panes = /** @type {Record<Tab, HTMLElement>} */ ({});
   for (const { id, label } of VIEWS) panes[id] = pane(id, label);
   const framed = (/** @type {Tab} */ id) => h('div', { class: 'pane-frame' }, panes[id]);
-  const guide = h('div', { class: 'guide-room' }, h('slot', { name: 'guide' }));
+  const goal = h('div', { class: 'goal-room' }, h('slot', { name: 'guide' }));
   const story = h('section', { class: 'story', 'aria-label': 'What happened' });
   const inCard = VIEWS.filter(({ id }) => id !== 'picture').map(({ id }) => framed(id));
   const tableFoot = h('div', { class: 'foot-room' });
@@ -96,11 +96,11 @@ function mainOf() {
   const diagrams = h('div', { class: 'diagrams' });
   const side = h('div', { class: 'stack side-column' }, framed('picture'));
   const steps = h('section', { class: 'steps-room', hidden: true, 'aria-label': 'Steps of the failure' });
-  const column = h('div', { class: 'stack main-column' }, guide, card, diagrams);
+  const column = h('div', { class: 'stack main-column' }, goal, card, diagrams);
   for (const scroller of [...Object.values(panes), story, column]) cueScrolling(scroller);
   return {
     panes,
-    guide,
+    goal,
     eventTabs,
     tableFoot,
     story,

@@ -68,7 +68,6 @@ export function createDrawing(needs) {
     if (signal.aborted) return;
     if (isPressed) return request();
     shown.isStory = root.host.hasAttribute('data-story');
-    shown.hasAuthor = shown.isGuided && !root.host.hasAttribute('data-strayed');
     if (shown.tab !== 'over-time') root.host.removeAttribute('data-tall');
     if (!shown.isSpeedChosen) playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
     const isSkimmed = skim.arrive(lab.neighbour(0, 'all'));
@@ -133,7 +132,6 @@ function viewStateOf({ shown, playback }) {
   return {
     unit: shown.unit,
     stops: shown.stops,
-    since: shown.since,
     isFollowing: shown.isFollowing,
     positionMs: playback.position(),
     ranMs: playback.ranMs(),

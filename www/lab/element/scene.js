@@ -48,7 +48,6 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {Map<number, boolean>} columnChoice - the columns that the user has turned on or off
  * @property {number[]} named - the columns of the `columns` attribute; empty for the default
  * @property {string[]} [preferred] - the ids of the columns that a request has changed
- * @property {boolean} isNamedByGuide - `named` comes from the guide, and ends with it
  * @property {{branches: number[], frames: number[][], labels: string[]} | null} steps - the steps of the compared
  *   counterexample, each with its frame in both branches and its label in the first
  * @property {import('../run/saved/link.js').Comparison | null} comparison - the one that was last drawn
@@ -62,7 +61,6 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {boolean} isWide - the drawer is beside the run, and not a sheet over it
  * @property {boolean} isPhone - the frame is a single column
  * @property {number} heightEm - the height of the element
- * @property {{branch: number, frame: number, since: number} | null} since - a frame whose previous table a guide chose
  * @property {number} rowsMax - the largest number of nodes shown so far
  * @property {boolean} canPicture - the run has a picture
  * @property {import('./layout.js').Tool} tool - the selected tab of the drawer
@@ -72,8 +70,9 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {boolean} isCrowd - the run has had more nodes than the picture can draw
  * @property {boolean} isSpeedChosen - the user or the page set the speed; otherwise it depends on the view
  * @property {boolean} hasPlayed
- * @property {boolean} isGuided - a guide with its own button is shown beside the run
- * @property {boolean} hasAuthor - that guide's text is about this run, so no caption and no assertion is shown beside it
+ * @property {Slides | null} slides - those that stand in front of the lab
+ * @property {boolean} hasGoal - the reader is to reach a lesson's goal, by the actions of the tools alone
+ * @property {() => void} [onGoalDraw] - lets that goal follow the run
  * @property {boolean} hasActions - the user has changed the run, or it came from a link that may contain changes
  * @property {boolean} isFree - the cluster runs without a scenario or expectations
  * @property {{description: string, claim: string}} about - the scenario's description
@@ -98,8 +97,14 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {number} noticesMade - the number of notices so far, used for ids
  * @property {Record<string, import('../engine/messages.js').RuleResult> | null} ruleResults - the counterexample for each rule;
  *   null until the Rules tab is opened
- * @property {Record<string, import('../engine/messages.js').Tour[]>} tours - the tours that use each rule
+ * @property {Record<string, import('../engine/messages.js').ListedLesson[]>} lessons - those that switch each rule
  * @property {boolean} isUntouched - the run opened at a `start-at` time, and the user has not interacted yet
+ */
+
+/**
+ * A lesson's cannot be closed.
+ * @typedef {ReturnType<typeof import('../../viewer/slides/slides.js').createSlides> & {close?: () => void,
+ *   allParts: () => Promise<{title: string, parts: import('../../viewer/slides/slides.js').Part[]}>}} Slides
  */
 
 /**

@@ -11,7 +11,7 @@ import { createActions } from './actions/actions.js';
 import { createDrawing } from './redraw.js';
 import { followMoment, pointAtLab } from './shell/lab-link.js';
 import { createLayout } from './layout.js';
-import { listen, listenToPage, lookForGuide, measure } from './input/listen.js';
+import { listen, listenToPage, measure } from './input/listen.js';
 import { loadDiagrams, loadLinks, loadPanes, loadTools, loadView, loadedPanes, loadedTools } from './load-parts.js';
 import { readLook, readPart } from './shell/settings.js';
 import { createMenus } from './input/menus.js';
@@ -38,7 +38,7 @@ export { loadStyle } from './style.js';
 /**
  * @typedef {object} StageOptions
  * @property {import('../run/open.js').Wanted} wanted
- * @property {string} tour - the tour's id, or ''
+ * @property {string} tour - the address of a built-in lesson, or ''
  * @property {string} frames - the frames to show as slides, such as "3,7,9"
  * @property {() => void} reopen - makes the element reopen its run
  * @property {boolean} ownsHash
@@ -109,13 +109,13 @@ export function createStage(host, root, given, opened, signal) {
   const from = ownPlugin(lab.setup)?.from;
   if (from) layout.bar.append(h('strong', { class: 'badge off foreign-code', text: `code from this ${from}` }));
   const staticFigure = hasStaticFigure(host) && h('slot', { class: 'static-figure' });
-  root.replaceChildren(h('div', { class: 'lab-container' }, layout.body, staticFigure));
-  opened.chapter?.showCard({ root, layout });
-  lookForGuide({ layout, shown });
+  for (const part of [...root.childNodes]) if (!isKeptSlides(part)) part.remove();
+  root.append(h('div', { class: 'lab-container' }, layout.body, staticFigure));
+  opened.lesson?.mount({ root, signal, lab, exclusive, shown, layout, send, showError });
   measure({ host, layout, shown });
   // On the lab's page, a scenario's cards are all there at once, and are read from the first.
   const isRead = options.isFramed && shown.tab === 'over-time' && !isFree;
-  const isAutoplay = host.autoplay && !opened.isPlaced && !isStill() && !isRead;
+  const isAutoplay = host.autoplay && !opened.isPlaced && !isStill() && !isRead && !opened.lesson;
   if (isAutoplay) shown.snapFrom = undefined;
   drawing.draw();
   // The width of the timeline is known only after the first draw.
@@ -136,10 +136,11 @@ export function createStage(host, root, given, opened, signal) {
   }
   if (lab.realTime || isAutoplay) player.play();
   if (lab.realTime) void send({ do: 'real-time', what: 'watch' });
+  const presenting = opened.isPresented ? send({ do: 'present', isOn: true }) : null;
   return {
     lab,
     isFree,
-    send,
+    send: presenting ? (command) => presenting.then(() => send(command)) : send,
     rest: player.rest,
     wake: player.wake,
     link,
@@ -147,6 +148,7 @@ export function createStage(host, root, given, opened, signal) {
     configure: (attribute) => {
       apply(readPart(host, attribute));
       if (attribute === 'controls') needTools();
+      if (presenting && (attribute === 'view' || shown.controls === 'full')) shown.slides?.close?.();
       needPanes();
       drawing.request();
     },
@@ -262,6 +264,9 @@ function assemble(host, root, options, opened, signal) {
   return { shown, layout, playback, player, drawing, send, showError, link, address, exclusive };
 }
 
+/** A lesson's slides outlive the stage of each of its runs. @param {Node} part */
+const isKeptSlides = (part) => part instanceof Element && part.matches('.slides-container');
+
 /** A program may add many frames between two of the screen's. @param {Command} command */
 const isDrawnLater = (command) => typeof command !== 'string' && command.do === 'add-frames';
 
@@ -343,7 +348,7 @@ function configure({ host, lab, shown, layout, playback }, { tab, controls, spee
   if (label !== undefined) layout.body.setAttribute('aria-label', label || `Consensus lab: ${lab.setup.title}`);
   if (columns !== undefined) {
     const { places, errorMessage } = namedColumns(lab.setup, columns);
-    Object.assign(shown, { named: places, isNamedByGuide: false });
+    Object.assign(shown, { named: places });
     if (errorMessage !== '') {
       note(shown, errorMessage, 'error');
       shown.columnNotice = shown.noticesMade;

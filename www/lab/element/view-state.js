@@ -60,7 +60,6 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isWide: false,
     isPhone: false,
     heightEm: 0,
-    since: null,
     rowsMax: 0,
     canPicture: isOffered(lab, 'picture'),
     tool: tool ?? 'faults',
@@ -69,8 +68,8 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isSkimmed: false,
     isSpeedChosen: false,
     hasPlayed: false,
-    isGuided: false,
-    hasAuthor: false,
+    slides: null,
+    hasGoal: false,
     isUntouched: isPlaced && !isLinked && /^\d/.test(options.wanted.startAt),
     hasActions: isLinked || Boolean(lab.follower?.recording),
     hasKeys: options.hasKeys,
@@ -92,7 +91,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     noticesMade: 0,
     verdicts: new Map(),
     ruleResults: null,
-    tours: {},
+    lessons: {},
     ...(cards && restoredCards(lab, cards)),
   };
 }
@@ -103,22 +102,21 @@ function columnState(lab, computed) {
     ...freshColumns(),
     columnChoice: choiceFor(lab.setup.module),
     computed: restoreComputed(lab, computed),
-    isNamedByGuide: false,
     columnError: '',
   };
 }
 
 /**
- * The view of an element that names none. For frames, and with all controls, that is the cards, except for a guide, which
- * needs its large picture, and for a crowd of nodes.
+ * The view of an element that names none. For frames, and with all controls, that is the cards, except for a crowd of
+ * nodes.
  * @param {Lab} lab
- * @param {Pick<import('./shell/settings.js').Look, 'controls' | 'hasGuide'>} look
+ * @param {Pick<import('./shell/settings.js').Look, 'controls'>} look
  * @returns {import('../view/commands.js').Tab}
  */
-export function usualTab(lab, { controls, hasGuide }) {
+export function usualTab(lab, { controls }) {
   if (showsHistory(lab)) return 'clients';
   if (showsFrames(lab)) return 'over-time';
-  const fitsCards = !hasGuide && lab.setup.cast.length <= NODES_MAX;
+  const fitsCards = lab.setup.cast.length <= NODES_MAX;
   return controls === 'full' && fitsCards ? 'over-time' : 'state';
 }
 

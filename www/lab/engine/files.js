@@ -13,8 +13,8 @@ export const WORKER_TYPE = 'module';
 /** The list of built-in scenarios. */
 export const SCENARIOS = new URL('../../../pkg/scenarios.json', import.meta.url);
 
-/** The list of tours. */
-export const TOURS = new URL('../../../pkg/tours.json', import.meta.url);
+/** The list of lessons. */
+export const LESSONS = new URL('../../../pkg/lessons.json', import.meta.url);
 
 /** The counterexample for each rule. */
 export const RULE_RESULTS = new URL('../../../pkg/rule-results.json', import.meta.url);

@@ -23,7 +23,7 @@ import {
 } from './drive.js';
 import { LabError, guarded } from './error.js';
 import { explaining } from './explaining.js';
-import { RULE_RESULTS, SCENARIOS, TOURS, fetchFile } from './files.js';
+import { LESSONS, RULE_RESULTS, SCENARIOS, fetchFile } from './files.js';
 import { pluginFor } from './plugins.js';
 import { hasRecording, isScript, nodesOf, whatRuns } from './script-text.js';
 import { DEFAULT_SEED, linesWithout, parserOf, textOf } from './script.js';
@@ -70,9 +70,9 @@ export async function listRuleResults(url = RULE_RESULTS) {
   return withTimeout(listAt(url), 'The counterexamples could not be loaded.');
 }
 
-/** @returns {Promise<import('./messages.js').Tour[]>} */
-export async function listTours() {
-  return withTimeout(listAt(TOURS), 'The tour could not be loaded.');
+/** @returns {Promise<import('./messages.js').ListedLesson[]>} */
+export async function listLessons() {
+  return withTimeout(listAt(LESSONS), 'The lessons could not be loaded.');
 }
 
 /**
@@ -257,9 +257,24 @@ function overTransport(glue, script, transport) {
  * @returns {Promise<string>}
  */
 export async function editScript(script, edits, core) {
+  return (await glueFor(script, core)).editScript(script, edits);
+}
+
+/**
+ * Splits a lesson into its runs. It loads the core that the first one will need.
+ * @param {string} text
+ * @param {Options['core']} [core]
+ * @returns {Promise<import('./shapes.js').Lesson>}
+ */
+export async function readLesson(text, core) {
+  const glue = await glueFor(text, core);
+  return guarded(() => glue.readLesson(text));
+}
+
+/** @param {string} script @param {Options['core']} core */
+async function glueFor(script, core) {
   const custom = core && typeof core === 'string' ? await loadCustomCore(core) : null;
-  const { glue } = custom ?? (await pluginFor(script, core)) ?? (await loadCore(script));
-  return glue.editScript(script, edits);
+  return (custom ?? (await pluginFor(script, core)) ?? (await loadCore(script))).glue;
 }
 
 /**

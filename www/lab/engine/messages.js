@@ -229,36 +229,10 @@
  */
 
 /**
- * An answer that the reader can pick. `why` explains a wrong one. `cell` is the table's cell that stands for it.
- * @typedef {{label: string, isRight: boolean, why: string, cell?: {node: string, column: string}}} TourChoice
- */
-/**
- * A chapter's `try` line.
- * @typedef {{do: 'act', line: string} | {do: 'rule', id: string, state: string} | {do: 'ladder', id: string}
- *   | {do: 'play', until: string} | {do: 'seek', at: string} | {do: 'view', view: string}} ChapterAction
- */
-/**
- * A chapter of a tour; xtask/build/tours.mjs describes the fields. `actions` are its parsed `tries`, and `seeAtEnd` is
- * the condition of a `see end` line.
- * @typedef {{scenario: string, at: string, rules: string, part: string, title: string, text: string, button: string,
- *   columns: string, hide: string, ask: string, choices: TourChoice[], tries: string[], see: string, result: string,
- *   say: string, show: string, lost: string, since: string, fix?: string[], actions: ChapterAction[],
- *   seeAtEnd?: string}} Chapter
- */
-/**
- * A tour with a `course` is a lesson of that course.
- * @typedef {{id: string, title: string, level: 'first' | 'regular' | 'deep' | 'talk', minutes: number, next: string,
- *   course: string, about: string, handbook: string, covers: string, formerly: string, edition: number,
- *   summary: string, chapters: Chapter[]}} Tour
- */
-
-/**
- * A goal for the user to reach. `from` is when the user takes over. `allowed` limits each kind of action. `goal` is
- * `broken` and a property, or a condition. `par` is the number of actions needed, and `proof` says how well that is
- * established. `show` is a solution as script lines. After frame `after`, every event counts, regardless of `proof`.
- * @typedef {{id: string, title: string, text: string, from: string, allowed: Record<string, number>, goal: string,
- *   par: number, proof: 'shortest' | 'fewest' | 'short', because: string, hints: string[], show: string[], script:
- *   string, after?: number}} Mission
+ * A built-in lesson; xtask/build/lessons.mjs describes the fields.
+ * @typedef {{id: string, title: string, about: string, level: 'first' | 'regular' | 'deep' | 'talk' | 'goal',
+ *   course?: string, minutes?: number, handbook?: string[], covers?: string[], formerly?: string, note: string,
+ *   next: string, cards: number[], switches: string[], text: string}} ListedLesson
  */
 
 /**

@@ -56,7 +56,15 @@ function commentOf(script) {
 export const descriptionOf = (script) => commentOf(script).filter(Boolean).join(' ');
 
 /** The keywords of a script's own tables. */
-export const TABLE_KEYWORDS = ['table', 'when', 'columns', 'show', 'text', 'without'];
+export const TABLE_KEYWORDS =
+  `table when columns show text failed without claim animate question right wrong why try goal
+  allow hint solution count solved`.split(/\s+/);
+
+/** A line that makes a script a lesson. `(?=.)\s` is a blank within a line. */
+const LESSON_LINE = /^(?:(?=.)\s)*(lesson|story|replay|question|try|goal|animate)(?!\S)/m;
+
+/** Whether a text is a lesson, or a story that addresses its reader. @param {string} text */
+export const isLesson = (text) => LESSON_LINE.test(text) && HEAD_LINE.test(text);
 
 /** The headlines and texts of a script's tables. @param {string} script */
 export const tableTextOf = (script) =>
@@ -79,7 +87,9 @@ export function fixOf(script) {
 }
 
 /** The keywords that a script can begin with. */
-const KEYWORDS = 'title protocol transport nodes seed rules params network run at every expect verdict'.split(' ');
+const KEYWORDS =
+  `title protocol transport nodes seed rules params network run at every expect verdict table when columns
+  show text without`.split(/\s+/);
 /** The first word outside a comment. `(?=.)\s` is a blank within a line. */
 const FIRST_WORD = /^(?:(?=.)\s)*([^\s#]+)/m;
 /** A line that names a protocol or nodes. In a trace, a variable with such a name is followed by a sign. */
@@ -92,7 +102,7 @@ const HEAD_LINE = /^(?:(?=.)\s)*(protocol|nodes)[ \t]+[\p{L}\p{N}(]/mu;
  */
 export function isScript(text) {
   const first = FIRST_WORD.exec(text)?.[1];
-  return first === undefined || [...KEYWORDS, ...TABLE_KEYWORDS].includes(first) || HEAD_LINE.test(text);
+  return first === undefined || KEYWORDS.includes(first) || HEAD_LINE.test(text);
 }
 
 // Links and saved runs.

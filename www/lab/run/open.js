@@ -3,6 +3,7 @@
  */
 
 import { lineOf } from '../engine/script.js';
+import { isLesson } from '../engine/script-text.js';
 import { FRAMES_MAX, isLong, runTo, withJournal } from './saved/journal.js';
 import { toMoment } from './time/moment.js';
 import { loadScenario } from '../engine/catalogue.js';
@@ -22,7 +23,6 @@ import { fullIds } from './saved/short-id.js';
 /**
  * @typedef {{openLab: OpenLab, listScenarios?: () => Promise<Scenario[]>,
  *   pluginSource?: (name?: string) => Promise<string>,
- *   listTours?: () => Promise<import('../engine/messages.js').Tour[]>,
  *   listRuleResults?: () => Promise<Record<string, Record<string, import('../engine/messages.js').RuleResult>>>}} Engine
  */
 
@@ -46,6 +46,7 @@ import { fullIds } from './saved/short-id.js';
  * @property {string} startAt - "", "first-failure", "end", "4s", "when role some is leader"
  * @property {string} fragment - the URL fragment, which may be a link to a run
  * @property {Past | null} past - a saved run to restore; takes precedence over everything else
+ * @property {(text: string) => Promise<Wanted>} [runOfLesson] - what to open if the script turns out to be a lesson
  * @property {Engine | null} opener - a replacement for lab.js
  * @property {import('./saved/journal.js').Watcher} [watcher] - receives progress while replaying to the requested frame
  */
@@ -196,6 +197,7 @@ async function openPlain(engine, wanted, signal) {
   /** @type {string[]} */
   const notices = [];
   const text = await wantedScript(engine, wanted, signal, notices);
+  if (wanted.runOfLesson && isLesson(text)) return openPlain(engine, await wanted.runOfLesson(text), signal);
   const isFromCatalogue = wanted.text === null && !wanted.src && wanted.scenario;
   // A custom core may play a built-in scenario differently.
   const script =
@@ -312,7 +314,7 @@ async function fromList(engine, id, notices) {
 
 /**
  * The error for an unknown name, with the closest known one.
- * @param {'scenario' | 'tour'} kind
+ * @param {'scenario' | 'lesson'} kind
  * @param {string} name
  * @param {string[]} names
  */

@@ -38,7 +38,6 @@ import { isDecided } from './failure/verdict.js';
  * @typedef {object} ViewState
  * @property {'key' | 'all'} unit
  * @property {import('./play/stops.js').Stop[]} [stops] - each of these frames is compared with the one before it
- * @property {{branch: number, frame: number, since: number} | null} [since] - a frame whose previous table is given
  * @property {boolean} isFollowing - the run plays or has just stopped; the last key frame's changes then stay marked
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so only the last step is named, and no change is
  *   marked
@@ -66,18 +65,8 @@ export function createViewModel() {
     const marks = marksOf(lab, status);
     // A newly added computed column is always last.
     const columns = `${lab.setup.columns.length}.${lab.setup.columns.at(-1)?.id}`;
-    const { unit, isFollowing, isPlaying, isUntouched, isSkimmed, since } = view;
-    const inputs = [
-      unit,
-      isFollowing,
-      isPlaying,
-      isUntouched,
-      isSkimmed,
-      since?.since,
-      since?.frame,
-      status.outcome.frame,
-      columns,
-    ];
+    const { unit, isFollowing, isPlaying, isUntouched, isSkimmed } = view;
+    const inputs = [unit, isFollowing, isPlaying, isUntouched, isSkimmed, status.outcome.frame, columns];
     const signature = `${status.branch}.${status.frame}.${inputs.join()}`;
     if (last?.signature !== signature)
       last = { signature, frames: takeFrames(lab, view, { status, marks }, last?.frames) };
@@ -114,12 +103,7 @@ export function createViewModel() {
  * @param {Frames | undefined} before
  * @returns {Frames}
  */
-function takeFrames(
-  lab,
-  { unit, isFollowing, isPlaying, isUntouched, isSkimmed, stops = [], since: chosen },
-  run,
-  before,
-) {
+function takeFrames(lab, { unit, isFollowing, isPlaying, isUntouched, isSkimmed, stops = [] }, run, before) {
   const shown = run.status.frame;
   const keyBefore = (/** @type {number} */ at) => run.marks[keysUpTo(run, at - 1) - 1]?.frame ?? 0;
   /** @param {number} since */
@@ -128,7 +112,6 @@ function takeFrames(
     const frame = lab.frame({ since: isUntouched ? shown : since });
     return { frame, narrated: frame, caption };
   };
-  if (chosen?.branch === run.status.branch && chosen.frame === shown) return compared(Math.min(chosen.since, shown));
   const stop = stopsOf({ stops }, run.status).findIndex(({ frame }) => frame === shown);
   const table = stops[stop]?.table;
   if (table) {

@@ -61,7 +61,7 @@ export function escaped(text) {
  * @param {string} moment.scenario - the scenario's id, or '' to embed `script` instead
  * @param {string} moment.script - the script of a run that is not a built-in scenario
  * @param {number} [moment.frame] - without it, the script tells its story
- * @param {string} [moment.tour] - the tour and its chapter, which take the place of the scenario and the frame
+ * @param {string} [moment.tour] - a built-in lesson and its card, which take the place of the scenario and the frame
  * @param {string} [moment.js] - the source of the run's plug-in
  * @param {Record<string, string>} [look] - further attributes of the element; an empty one is left out
  */

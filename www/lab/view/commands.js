@@ -4,7 +4,6 @@
 
 /**
  * @typedef {Exclude<import('../../viewer/dom.js').ViewerCommand, {do: 'compare'}>
- *   | {do: 'since', frame: number}
  *   | {do: 'seek-share', share: number}
  *   | {do: 'seek-by', share: number}
  *   | {do: 'switch-unit'}
@@ -16,7 +15,7 @@
  *   | {do: 'play'} | {do: 'toggle'}
  *   | {do: 'finish'}
  *   | {do: 'replay-with', lines: string[], name: string}
- *   | {do: 'play-until', until: string}
+ *   | {do: 'present', isOn: boolean}
  *   | {do: 'view-menu'} | {do: 'now'} | {do: 'offer', index: number}
  *   | {do: 'pause-on', pause: Pause, isOn: boolean}
  *   | {do: 'seek-time-of', branch: number}
@@ -36,15 +35,14 @@
  *   | {do: 'sheet', sheet: string}
  *   | {do: 'sheet-node', node: string}
  *   | {do: 'scroll', by: -1 | 1} | {do: 'all-tables'}
- *   | {do: 'record', untilMs?: number | undefined}
+ *   | {do: 'record'}
  *   | {do: 'log-from', from: number}
  *   | {do: 'log-node', node: string}
- *   | {do: 'guide-columns', columns: string}
  *   | {do: 'column', column: number, isOn: boolean}
  *   | {do: 'columns', isAll: boolean}
  *   | {do: 'add-column', condition: string}
  *   | {do: 'remove-column', condition: string}
- *   | {do: 'panel', panel: 'partition' | 'choices' | 'links' | 'requests' | 'rules'}
+ *   | {do: 'panel', panel: 'node' | 'partition' | 'choices' | 'links' | 'requests' | 'rules'}
  *   | {do: 'tool', tool: 'faults' | 'clients' | 'rules' | 'script'} | {do: 'tools', isOpen?: boolean}
  *   | {do: 'ask', name: string}
  *   | {do: 'strike', frame: number, line: string}

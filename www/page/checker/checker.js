@@ -40,7 +40,7 @@ const OLDER = 'This result is for older code. Search again to check the current 
  * @property {(script: string, rules: string[], search: import('../../lab/view/failure/compare.js').Search) => void} compare - compares
  *   a result with the rules off and on
  * @property {(script: string) => void} share - opens a result and copies its link
- * @property {(find: import('../guides/missions.js').Find) => void} challenge - turns a result into a mission
+ * @property {(find: import('../../lab/run/lessons/found-goal.js').Find) => void} challenge - turns a result into a lesson with a goal
  */
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import { homeOf } from '../../lab/run/homes.js';
-import { sendCommand } from '../../lab/view/guide.js';
+import { sendCommand } from '../../lab/view/send-command.js';
 
 /** @typedef {import('../../lab/element.js').ConsensusLab} ConsensusLab */
 
@@ -14,7 +14,7 @@ import { sendCommand } from '../../lab/view/guide.js';
  * @property {() => ConsensusLab} shown
  * @property {(script: string) => void} run - opens a script in place of the current run
  * @property {(script: string) => void} runToFailure - the same, and stops at its failure
- * @property {(find: import('../guides/missions.js').Find) => Promise<void>} takeMission - turns a result into a mission
+ * @property {(find: import('../../lab/run/lessons/found-goal.js').Find) => Promise<void>} takeAsLesson - turns a result into a lesson with a goal
  * @property {() => Promise<void>} copyLink - copies the current run's link
  * @property {(words: string) => void} notify
  */
@@ -22,7 +22,7 @@ import { sendCommand } from '../../lab/view/guide.js';
 const NO_CHECKER = 'The checker could not be loaded. Check the connection and try again.';
 
 /** @param {Page} page */
-export function createChecking({ container, shown, run, runToFailure, takeMission, copyLink, notify }) {
+export function createChecking({ container, shown, run, runToFailure, takeAsLesson, copyLink, notify }) {
   /** @type {Promise<ReturnType<typeof import('./checker.js').createChecker>> | null} */
   let checker = null;
 
@@ -44,7 +44,7 @@ export function createChecking({ container, shown, run, runToFailure, takeMissio
         play: playToFailure,
         show: (script, frame) => void showOutcome(playToFailure(script), frame).catch(reportError),
         compare: (script, rules, search) => void compareWith(play(script), rules, search).catch(reportError),
-        challenge: (find) => void takeMission(find).catch(reportError),
+        challenge: (find) => void takeAsLesson(find).catch(reportError),
         share: (script) => void showOutcome(playToFailure(script)).then(copyLink).catch(reportError),
       }),
     );

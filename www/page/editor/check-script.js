@@ -1,7 +1,7 @@
 /** Tries a script in a temporary lab, so that an invalid one does not replace the shown run. */
 
 import { pageCore } from '../runs/core-query.js';
-import { brokenStoriesOf } from '../../lab/engine/script-text.js';
+import { brokenStoriesOf, isLesson } from '../../lab/engine/script-text.js';
 import { diagnosticOf, loadEngine, messageOf } from '../../lab/run/open.js';
 
 /**
@@ -11,9 +11,8 @@ import { diagnosticOf, loadEngine, messageOf } from '../../lab/run/open.js';
  */
 export async function errorIn(text) {
   try {
-    const { editScript, openLab } = await loadEngine();
-    const broken = brokenStoriesOf(text).map((ids) => editScript(text, [{ do: 'broken-story', ids }], pageCore()));
-    for (const script of [text, ...(await Promise.all(broken))]) {
+    const { openLab } = await loadEngine();
+    for (const script of await scriptsIn(text)) {
       const lab = await openLab(script, { engine: 'in-page', core: pageCore(), isChecked: true });
       try {
         lab.writtenTables();
@@ -27,4 +26,12 @@ export async function errorIn(text) {
     const where = detail?.line ? `Line ${detail.line}${detail.column ? `, column ${detail.column}` : ''}: ` : '';
     return { message: messageOf(error), where, detail };
   }
+}
+
+/** The runs of a lesson, or a script and its broken stories. @param {string} text */
+async function scriptsIn(text) {
+  const { editScript, readLesson } = await loadEngine();
+  if (isLesson(text)) return (await readLesson(text, pageCore())).parts.flat().map(({ script }) => script);
+  const broken = brokenStoriesOf(text).map((ids) => editScript(text, [{ do: 'broken-story', ids }], pageCore()));
+  return [text, ...(await Promise.all(broken))];
 }

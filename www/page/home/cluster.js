@@ -2,7 +2,7 @@
 
 import { untilStepBuilt } from '../../lab/engine/compiling.js';
 import { EngineError } from '../../lab/engine/engine-error.js';
-import { sendCommand } from '../../lab/view/guide.js';
+import { sendCommand } from '../../lab/view/send-command.js';
 
 /** @typedef {import('../../lab/run/saved/journal.js').JournalledLab} Lab */
 /** @typedef {'real' | 'no-workers' | 'compiling' | 'continued' | 'branch'} Mode */

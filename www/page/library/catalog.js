@@ -1,10 +1,9 @@
 /**
- * Fetches the lists of scenarios, tours and missions, and groups them for the picker.
+ * Fetches the lists of scenarios and lessons, and groups them for the picker.
  */
 
-import { chaptersDone, starsWon } from '../guides/guide-progress.js';
 import { draftEntry } from './draft-entries.js';
-import { missionEntry, scenarioEntry, storyEntry, tourEntry } from './library.js';
+import { lessonEntry, scenarioEntry, storyEntry } from './library.js';
 import { loadEngine } from '../../lab/run/open.js';
 import { clockOf } from '../../lab/element/scene.js';
 import { clock, count, dateAndTime } from '../../lab/text/format.js';
@@ -20,8 +19,7 @@ import { clock, count, dateAndTime } from '../../lab/text/format.js';
  * @property {Promise<Scenario[]>} listing - the scenarios; empty if loading failed, which the picker reports
  * @property {Scenario[]} listed - the resolved value of `listing`
  * @property {string} whyNoList
- * @property {import('../../lab/engine/messages.js').Tour[]} tours
- * @property {import('../../lab/engine/messages.js').Mission[]} missions
+ * @property {import('../../lab/engine/messages.js').ListedLesson[]} lessons
  * @property {string[]} homes - the keys of the protocols that have a home screen
  * @property {Map<string, string>} ruleTitles - rule titles by id, for the protocols loaded so far; used for search
  */
@@ -49,8 +47,7 @@ export function emptyCatalog() {
     listing: Promise.resolve([]),
     listed: [],
     whyNoList: '',
-    tours: [],
-    missions: [],
+    lessons: [],
     homes: [],
     ruleTitles: new Map(),
   };
@@ -73,19 +70,16 @@ export function fetchScenarios(catalog, notify, turn) {
 }
 
 /**
- * Fetches the tours and missions. Called only when one is wanted or the picker opens, so other pages do without.
+ * Fetches the lessons. Called only when one is wanted or the picker opens, so other pages do without.
  * @param {Catalog} catalog
  * @returns {Promise<boolean>} whether this call loaded them
  */
-export async function fetchTours(catalog) {
-  if (catalog.tours.length > 0) return false;
+export async function fetchLessons(catalog) {
+  if (catalog.lessons.length > 0) return false;
   try {
-    const answers = await Promise.all([
-      fetch(new URL('../../../pkg/tours.json', import.meta.url)),
-      fetch(new URL('../../../pkg/missions.json', import.meta.url)),
-    ]);
-    if (answers.some((answer) => !answer.ok) || catalog.tours.length > 0) return false;
-    [catalog.tours, catalog.missions] = await Promise.all(answers.map((answer) => answer.json()));
+    const lessons = await (await loadEngine()).listLessons();
+    if (catalog.lessons.length > 0) return false;
+    catalog.lessons = lessons;
     return true;
   } catch {
     // The picker still lists the scenarios.
@@ -109,13 +103,7 @@ export function storiesIn(scenarios, key) {
  * @param {import('../storage/drafts.js').Draft[]} [drafts]
  * @returns {import('./picker.js').Group[]}
  */
-export function groupsOf(
-  { listed, whyNoList, tours, missions, homes, ruleTitles },
-  setup,
-  others,
-  stored,
-  drafts = [],
-) {
+export function groupsOf({ listed, whyNoList, lessons, homes, ruleTitles }, setup, others, stored, drafts = []) {
   // The shown protocol comes first, and within a protocol its stories.
   const rankOf = (/** @type {Scenario} */ { id, protocol }) =>
     (protocol === setup?.protocol.key ? 0 : 2) + (id.includes('/story-') ? 0 : 1);
@@ -124,11 +112,9 @@ export function groupsOf(
   const nameOf = (/** @type {string} */ key) => setup?.protocols.find((one) => one.key === key)?.title ?? key;
   const protocols = setup?.protocols ?? [];
   const keys = [...new Set(scenarios.map(({ protocol }) => protocol))];
-  /** @param {string} key @param {boolean} isTalk */
-  const toursOf = (key, isTalk) =>
-    tours
-      .filter(({ id, level }) => id.startsWith(`${key}/`) && (level === 'talk') === isTalk)
-      .map((tour) => tourEntry(tour, chaptersDone(tour).length));
+  /** @param {string} key - of a protocol, or '' for all @param {string[]} levels */
+  const lessonsOf = (key, ...levels) =>
+    lessons.filter(({ id, level }) => id.startsWith(key && `${key}/`) && levels.includes(level)).map(lessonEntry);
   const titleOf = (/** @type {Scenario} */ { protocol, group }) => `${nameOf(protocol)}${group ? `: ${group}` : ''}`;
   const open = others.map((run) => ({ id: `run ${run.id}`, words: wordsOf(run), search: '', isOpen: true }));
   const closed = stored.map((run) => ({ id: STORED + run.key, words: storedWords(run), search: '', isOpen: true }));
@@ -144,7 +130,10 @@ export function groupsOf(
       'stories',
       keys.map((key) => ({
         title: nameOf(key),
-        entries: [...toursOf(key, true), ...storiesIn(listed, key).map((one) => storyEntry(one, ruleTitles, tours))],
+        entries: [
+          ...lessonsOf(key, 'talk'),
+          ...storiesIn(listed, key).map((one) => storyEntry(one, ruleTitles, lessons)),
+        ],
       })),
     ),
     {
@@ -164,33 +153,31 @@ export function groupsOf(
     ...(whyNoList === ''
       ? []
       : [{ title: NO_LIST, entries: [{ id: AGAIN, words: 'Try again', search: '', hint: whyNoList }] }]),
-    ...on('tours', [
+    ...on('lessons', [
       {
         title: '',
         entries: [{ id: COURSES, words: 'Contents and progress', search: 'course syllabus teach progress' }],
       },
     ]),
     ...on(
-      'tours',
-      [...new Set(tours.map(({ id }) => id.slice(0, id.indexOf('/'))))].map((key) => ({
+      'lessons',
+      [...new Set(lessons.map(({ id }) => id.slice(0, id.indexOf('/'))))].map((key) => ({
         title: nameOf(key),
-        entries: toursOf(key, false),
+        entries: lessonsOf(key, 'first', 'regular', 'deep'),
       })),
     ),
     ...on('protocols', [
       { title: 'Simulated', entries: protocols.map(protocolEntry) },
       { title: 'Real time', entries: protocols.filter(({ key }) => homes.includes(key)).map(realTimeEntry) },
     ]),
-    ...on('tours', [
-      { title: 'Cause the failure yourself', entries: missions.map((one) => missionEntry(one, starsWon(one.id))) },
-    ]),
+    ...on('lessons', [{ title: 'Cause the failure yourself', entries: lessonsOf('', 'goal') }]),
     ...on(
       'search',
       [...new Set(scenarios.map(titleOf))].map((title) => ({
         title,
         entries: scenarios
           .filter((one) => titleOf(one) === title)
-          .map((scenario) => scenarioEntry(scenario, ruleTitles, tours)),
+          .map((scenario) => scenarioEntry(scenario, ruleTitles, lessons)),
       })),
     ),
   ];

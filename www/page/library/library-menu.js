@@ -11,11 +11,11 @@ import {
   REAL_TIME,
   STORED,
   fetchScenarios,
-  fetchTours,
+  fetchLessons,
   groupsOf,
 } from './catalog.js';
 import { DRAFT } from './draft-entries.js';
-import { takeMission, takeTour } from '../guides/guides.js';
+import { takeLesson } from '../lessons/lessons.js';
 import { loadHomes } from '../home/screen.js';
 import { createPicker } from './picker.js';
 import { FIRST_LESSON } from '../runs/routes.js';
@@ -27,7 +27,7 @@ import { hasScriptsSeed } from '../../lab/engine/script.js';
 
 /** @typedef {import('../runs/runs.js').Run} Run */
 /**
- * @typedef {import('../guides/guides.js').Page & Pick<import('../lab-page.js').Parts, 'autosave' | 'drawers' | 'redraw' | 'editor' | 'notify'>} Page
+ * @typedef {import('../lessons/lessons.js').Page & Pick<import('../lab-page.js').Parts, 'autosave' | 'drawers' | 'redraw' | 'editor' | 'notify'>} Page
  */
 
 /** The id of an open run in the picker. No scenario's id has this form. */
@@ -58,7 +58,7 @@ export class LibraryMenu {
       byId('scenarios').setAttribute('aria-busy', 'true');
       // Typing changes the drafts without notice.
       void this.fill();
-      if (await fetchTours(page.catalog)) await this.fill();
+      if (await fetchLessons(page.catalog)) await this.fill();
       byId('scenarios').removeAttribute('aria-busy');
     });
   }
@@ -71,11 +71,10 @@ export class LibraryMenu {
     this.#picker.fill(groupsOf(catalog, runs.shown().element.lab?.setup, others, autosave.stored(), listDrafts()));
   }
 
-  /** Names a lesson in the field. Any other run has its title above its cards. */
+  /** Selects the shown run in the list. */
   showTitle() {
     const run = this.#page.runs.shown();
-    const title = run.element.lab?.setup.title ?? '';
-    this.#picker.show(run.scenario ?? OWN, run.guide ? title : '', run.guide ? 'tours' : 'stories');
+    this.#picker.show(run.scenario ?? OWN, '', run.lesson ? 'lessons' : 'stories');
   }
 
   /** @param {string} id - of an entry; '' for a live cluster */
@@ -106,8 +105,7 @@ export class LibraryMenu {
     }
     if (id.startsWith(PROTOCOL)) return openCluster(page, id.slice(PROTOCOL.length));
     if (id.startsWith(REAL_TIME)) return location.assign(`#home/${id.slice(REAL_TIME.length)}`);
-    if (id.startsWith('tour ')) return takeTour(page, id.slice('tour '.length));
-    if (id.startsWith('mission ')) return takeMission(page, id.slice('mission '.length));
+    if (id.startsWith('lesson ')) return takeLesson(page, id.slice('lesson '.length));
     const found = (await catalog.listing).find((one) => one.id === id);
     if (found?.story || id === FIRST_LESSON.scenario) return location.assign(`#${id}`);
     const script = found?.text ?? freePlayScript(runs.shown().element.lab);
@@ -131,7 +129,7 @@ export function scenarioOf({ listed: scenarios }, { isEdited, element }, setup) 
 
 /** The id of a run's scenario if it is unmodified, or ''. @param {import('./catalog.js').Catalog} catalog @param {Run} run */
 export function plainScenario(catalog, { scenario, isEdited, element }) {
-  // A different seed or transport, or a tour's rules, count as modifications.
+  // A different seed or transport counts as a modification.
   const setup = element.lab?.setup;
   const isListed =
     setup && hasScriptsSeed(setup) && catalog.listed.some(({ id, text }) => id === scenario && text === setup.script);

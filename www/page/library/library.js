@@ -1,22 +1,22 @@
 /**
- * The picker's entries for tours, missions and scenarios, and the ranked search over them.
+ * The picker's entries for lessons and scenarios, and the ranked search over them.
  */
 
 import { argumentOf, descriptionOf, fixOf, isDeclaredBroken, tableTextOf } from '../../lab/engine/script-text.js';
-import { lessonNumber } from '../../lab/text/lessons.js';
-import { starWords } from '../../lab/text/missions.js';
+import { cardsOf } from '../../lab/run/lessons/address.js';
+import { starWords } from '../../lab/text/goals.js';
+import { progressIn, progressWords } from '../lessons/progress.js';
 
-/** @typedef {import('../../lab/engine/messages.js').Mission} Mission */
-/** @typedef {import('../../lab/engine/messages.js').Tour} Tour */
+/** @typedef {import('../../lab/engine/messages.js').ListedLesson} ListedLesson */
 /** @typedef {import('./catalog.js').Scenario} Scenario */
 /** @typedef {import('./picker.js').Entry} Entry */
 
-/** The difficulty indicator of each tour level. */
+/** The difficulty indicator of each lesson level. */
 const LEVELS = { first: '●○○', regular: '●●○', deep: '●●●' };
 
 /** Synonyms: common search terms, and the words that the entries use. @type {[RegExp, string][]} */
 const ALSO = [
-  [/\b(beginners?|tutorials?|lessons?|start here|introduction)\b/, 'tour first steps'],
+  [/\b(beginners?|tutorials?|lessons?|start here|introduction)\b/, 'lesson first steps'],
   [/\b(network partitions?|split brain|network split)\b/, 'partition'],
   [/\b(double vot(e|es|ing)|votes? twice|two votes)\b/, 'vote once'],
   [/\b(stale|zombie|former) leaders?\b/, 'old leader'],
@@ -36,7 +36,7 @@ const ALSO = [
 const FILLERS = ['and', 'is', 'of', 'the', 'when'];
 
 /** The kinds of match, best first. */
-const RANKS = /** @type {const} */ (['story', 'id', 'start', 'title', 'tour', 'rule', 'text']);
+const RANKS = /** @type {const} */ (['story', 'id', 'start', 'title', 'lesson', 'rule', 'text']);
 
 /** Removes accents, capitals, plurals and punctuation. @param {string} text */
 export function plain(text) {
@@ -69,7 +69,7 @@ function wordsOf(wanted) {
 }
 
 /**
- * Returns the entries that contain every query word but the fillers, best first; ties keep their order. Tours that cover the best match
+ * Returns the entries that contain every query word but the fillers, best first; ties keep their order. Lessons that cover the best match
  * come right after it, even if they do not match.
  * @template {Entry} E
  * @param {readonly E[]} entries
@@ -88,13 +88,13 @@ export function search(entries, wanted) {
     const rank = rankOf(entry, text, words);
     return rank < 0 ? [] : [{ entry, rank }];
   });
-  // Prefer a scenario that a tour explains. Stories keep their order.
-  const shows = (/** @type {E} */ entry) => (entry.topic ? 1 : Math.sign(entry.tours?.length ?? 0));
+  // Prefer a scenario that a lesson explains. Stories keep their order.
+  const shows = (/** @type {E} */ entry) => (entry.topic ? 1 : Math.sign(entry.lessons?.length ?? 0));
   const order = (/** @type {{entry: E, rank: number}} */ one, /** @type {{entry: E, rank: number}} */ other) =>
     one.rank - other.rank || shows(other.entry) - shows(one.entry);
   const found = ranked.sort(order).map(({ entry }) => entry);
-  const tours = entries.filter(({ id }) => found[0]?.tours?.includes(id));
-  return [...new Set([...found.slice(0, 1), ...tours, ...found])];
+  const lessons = entries.filter(({ id }) => found[0]?.lessons?.includes(id));
+  return [...new Set([...found.slice(0, 1), ...lessons, ...found])];
 }
 
 /**
@@ -112,39 +112,25 @@ function rankOf({ id, words: shown, search: rest, rules = '', topic }, text, wor
     story: topic !== undefined && words.every((word) => ` ${title} ${indexed(topic)} `.includes(` ${word} `)),
     start: title.startsWith(text),
     title: has(title) || has(id.includes(' ') ? name : key),
-    tour: id.startsWith('tour ') && has(`${title} ${indexed(rest)} tour`),
+    lesson: id.startsWith('lesson ') && has(`${title} ${indexed(rest)} lesson`),
     rule: has(rule),
     text: has(`${key} ${title} ${rule} ${indexed(rest)}`),
   };
   return RANKS.findIndex((rank) => fits[rank]);
 }
 
-/**
- * @param {Tour} tour
- * @param {number} [done] - the number of completed chapters
- * @returns {Entry}
- */
-export function tourEntry({ id, title, level, minutes, course, about, chapters }, done = 0) {
-  if (level === 'talk') return { id: `tour ${id}`, words: title, search: 'slides conference', about, topic: about };
-  const progress = done === 0 ? '' : done >= chapters.length ? ' · done' : ` · ${done} of ${chapters.length} done`;
-  return {
-    id: `tour ${id}`,
-    words: `${course === '' ? LEVELS[level] : `${lessonNumber({ id })}.`} ${title} · ${minutes} min${progress}`,
-    search: `${level} ${about} ${chapters.map(({ text }) => text).join(' ')}`,
-  };
-}
-
-/**
- * @param {Mission} mission
- * @param {number} [stars] - the stars earned so far
- * @returns {Entry}
- */
-export function missionEntry({ id, title, text, par }, stars = 0) {
-  return {
-    id: `mission ${id}`,
-    words: `${starWords(stars)} ${title} · par ${par}`,
-    search: `mission puzzle challenge game ${text}`,
-  };
+/** @param {ListedLesson} lesson @returns {Entry} */
+export function lessonEntry(lesson) {
+  const { id, title, level, minutes, course, about, text } = lesson;
+  const entry = { id: `lesson ${id}`, words: title, search: `${level} ${about} ${tableTextOf(text)}` };
+  if (level === 'talk') return { ...entry, search: 'slides conference', about, topic: about };
+  if (level === 'goal') {
+    const search = `puzzle challenge game ${entry.search} ${argumentOf(text, 'question')}`;
+    return { ...entry, words: `${starWords(progressIn(id).stars)} ${title}`, search };
+  }
+  const sign = course ? `${Number.parseInt(id.slice(id.indexOf('/') + 1), 10)}.` : LEVELS[level];
+  const words = [`${sign} ${title}`, `${minutes} min`, progressWords(id, cardsOf(lesson)).toLowerCase()];
+  return { ...entry, words: words.filter(Boolean).join(' · ') };
 }
 
 /**
@@ -159,10 +145,10 @@ function shortId(id) {
 /**
  * @param {Scenario} scenario
  * @param {Map<string, string>} ruleTitles - rule titles by id, for the protocols loaded so far
- * @param {Tour[]} tours
+ * @param {ListedLesson[]} lessons
  * @returns {Entry}
  */
-export function scenarioEntry({ id, title, verdict, text }, ruleTitles, tours) {
+export function scenarioEntry({ id, title, verdict, text }, ruleTitles, lessons) {
   const rules = argumentOf(text, 'rules') ?? '';
   const repairs = fixOf(text).flatMap((rule) => [rule, ruleTitles.get(rule) ?? '']);
   return {
@@ -171,22 +157,19 @@ export function scenarioEntry({ id, title, verdict, text }, ruleTitles, tours) {
     search: `${descriptionOf(text)} ${tableTextOf(text)} ${verdict} ${rules}`,
     about: descriptionOf(text),
     rules: repairs.join(' '),
-    tours: tours
-      .filter(({ level }) => level !== 'talk')
-      .filter(({ covers, chapters }) => covers === id || chapters.some(({ scenario }) => scenario === id))
-      .map((tour) => `tour ${tour.id}`),
+    lessons: lessons.filter(({ covers }) => covers?.includes(id)).map((lesson) => `lesson ${lesson.id}`),
   };
 }
 
 /**
  * @param {Scenario} scenario - one that is a story
  * @param {Map<string, string>} ruleTitles
- * @param {Tour[]} tours
+ * @param {ListedLesson[]} lessons
  * @returns {Entry}
  */
-export function storyEntry(scenario, ruleTitles, tours) {
+export function storyEntry(scenario, ruleTitles, lessons) {
   const { summary = '', breaks = [], terms = '' } = scenario.story ?? {};
-  const entry = scenarioEntry(scenario, ruleTitles, tours);
+  const entry = scenarioEntry(scenario, ruleTitles, lessons);
   return {
     ...entry,
     words: breaks.length > 0 ? scenario.title : `✗ ${scenario.title}`,

@@ -9,9 +9,9 @@ import { h, setAttribute, setText, show } from '../../viewer/dom.js';
 
 /**
  * `search` is extra searchable text, and `rules` the related rules. `isOpen` marks an open run, which can be discarded.
- * `tours` holds the entry ids of tours that cover it. `about` is a subtitle. Only a story has a `topic`, by which it is
+ * `lessons` holds the entry ids of lessons that cover it. `about` is a subtitle. Only a story has a `topic`, by which it is
  * found before other entries.
- * @typedef {{id: string, words: string, search: string, rules?: string, isOpen?: boolean, tours?: string[],
+ * @typedef {{id: string, words: string, search: string, rules?: string, isOpen?: boolean, lessons?: string[],
  *   hint?: string, about?: string, topic?: string}} Entry
  */
 /**
@@ -23,7 +23,7 @@ import { h, setAttribute, setText, show } from '../../viewer/dom.js';
 /** The tabs, in their order. */
 const TABS = {
   stories: 'Stories',
-  tours: 'Lessons',
+  lessons: 'Lessons',
   protocols: 'Free play',
   runs: 'Open runs',
 };
@@ -195,7 +195,7 @@ function countWords(left, tab) {
   if (tab === null) return `${some} found. ${signs}`;
   const words = {
     stories: 'Watch one work, then break it. ✗ shows a failure.',
-    tours: 'Each guides you step by step.',
+    lessons: 'Each guides you step by step.',
     protocols: 'A cluster without a script.',
     runs: some === 0 ? 'No other run is open.' : 'Edited runs and drafts stay in this browser until you discard them.',
   };

@@ -5,6 +5,7 @@
 
 import { breakIdsOf, breaksOf, brokenScript, named } from './broken-script.js';
 import { byId } from '../by-id.js';
+import { returnTo } from '../editor/keep-place.js';
 import { storiesIn } from './catalog.js';
 import { drawStoryLinks, loadHomes } from '../home/screen.js';
 import { inRun } from '../in-run.js';
@@ -36,8 +37,8 @@ function openAtOwnTables(element, keywords) {
   element.addEventListener('lab-ready', seek, { once: true });
 }
 
-/** Opens a story without its rules, in the current entry of the browser's history. @param {Omit<Page, 'undo'>} page @param {string} id */
-export async function openBroken({ runs, navigation, catalog, warn }, id) {
+/** Opens a story without its rules, in the current entry of the browser's history. @param {Omit<Page, 'undo'>} page @param {string} id @param {string} [card] */
+export async function openBroken({ runs, navigation, catalog, warn }, id, card) {
   const before = runs.shown();
   const scenario = (await catalog.listing).find((one) => one.id === id);
   if (!scenario || breakIdsOf(scenario).length === 0) {
@@ -53,7 +54,8 @@ export async function openBroken({ runs, navigation, catalog, warn }, id) {
     if (before !== runs.shown()) return;
     const options = { scenario: id + BROKEN, isInPlace: true };
     const run = navigation.open(script, scenario.story ? options : { ...options, startAt: 'first-failure' });
-    if (scenario.story) openAtOwnTables(run.element, keywords);
+    if (card) returnTo(run.element, Number(card) - 1);
+    else if (scenario.story) openAtOwnTables(run.element, keywords);
     setScreen(run, 'story');
     history.replaceState(entryOf(run), '', `#${run.scenario}`);
   } catch (error) {
@@ -107,7 +109,9 @@ function drawWays(run, scenarios) {
   const id = idOf(run);
   const scenario = scenarios.find((one) => one.id === id);
   const isChanged = hasWork(run);
-  setAttribute(run.element, 'data-address', !isChanged && `#${run.scenario}`);
+  // Each slide has an address.
+  const { card } = run.element.dataset;
+  setAttribute(run.element, 'data-address', !isChanged && `#${run.scenario}${card ? `/${card}` : ''}`);
 
   const isOriginal = !isChanged && run.scenario === id;
   const wayBack = isChanged ? 'Start again' : 'Repair it';

@@ -6,7 +6,7 @@
 import { crc32 } from '../../runtime/crc32.js';
 import { loadEngine, messageOf } from '../../lab/run/open.js';
 import { readPlugin } from '../../lab/run/plugin-code.js';
-import { sendCommand } from '../../lab/view/guide.js';
+import { sendCommand } from '../../lab/view/send-command.js';
 import { lastProtocol } from '../storage/drafts.js';
 import { download } from '../share/download.js';
 import { createResults, savedTestOf } from './results.js';
@@ -160,7 +160,7 @@ export function createPluginEditor(page, tools) {
       if (isKept) pending.set(code, pane.source.text());
       else if (typeof core === 'object' && core.js !== undefined) begin(core.js, core);
       else return isOther ? open(false) : undefined;
-      if (!page.hasRoom()) return open(!pane.container.hidden && !run.guide);
+      if (!page.hasRoom()) return open(!pane.container.hidden && !run.lesson);
       if (isFirst && run.element.src && !run.isEdited) void showSteps(run.element);
       if (!pane.container.hidden || (isFirst && needsCode(shown, !isKept))) await open(true);
     },

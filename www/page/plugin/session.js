@@ -1,7 +1,7 @@
 /** The text in the editor, and its way into the run. An edit replaces the run only if the code does not fail there. */
 
 import { messageOf } from '../../lab/run/open.js';
-import { sendCommand } from '../../lab/view/guide.js';
+import { sendCommand } from '../../lab/view/send-command.js';
 import { readCoreQuery } from '../runs/core-query.js';
 import { lastProtocol, saveDraft } from '../storage/drafts.js';
 import { withoutMap } from './bundle.js';

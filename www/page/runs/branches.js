@@ -4,7 +4,7 @@
 
 import { entryOf, screenOf } from './screens.js';
 
-/** @param {() => Pick<import('./runs.js').Run, 'id' | 'element' | 'guide'>} shown */
+/** @param {() => Pick<import('./runs.js').Run, 'id' | 'element' | 'lesson'>} shown */
 export function followBranches(shown) {
   /** For each run, the last rendered branch and the last frame shown on each branch. */
   const seen = /** @type {WeakMap<object, {branch: number, frames: Map<number, number>}>} */ (new WeakMap());
@@ -14,14 +14,14 @@ export function followBranches(shown) {
   /** @param {Event} event */
   function note({ target }) {
     const run = shown();
-    const { element, guide } = run;
+    const { element, lesson } = run;
     if (target !== element || !element.lab) return;
     const { branch, frame } = element;
     const { branch: before, frames } = seen.get(element.lab) ?? { branch, frames: new Map() };
     seen.set(element.lab, { branch, frames: frames.set(branch, frame) });
     if (screenOf(run) === 'home') return;
-    // A tour has an entry for each chapter instead.
-    if (branch === before || returning > 0 || (guide && 'tour' in guide && element.dataset['address'])) return;
+    // Each attempt at a goal is a branch.
+    if (branch === before || returning > 0 || lesson) return;
     history.replaceState({ ...entryOf(run), branch: before }, '');
     history.pushState({ ...entryOf(run), branch }, '');
   }

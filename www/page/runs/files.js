@@ -5,7 +5,7 @@ import { examine, receiveFiles } from './open-file.js';
 import { readText } from '../../lab/engine/text-file.js';
 import { restorePlugin } from '../../lab/run/plugin-code.js';
 import { isSavedRun, readRecord } from '../../lab/run/saved/record.js';
-import { sendCommand } from '../../lab/view/guide.js';
+import { sendCommand } from '../../lab/view/send-command.js';
 
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'editor' | 'drawers' | 'notify'>} Page */
 

@@ -1,8 +1,10 @@
 /** Opens the files that are dropped on the page or chosen in a dialog. Nothing is uploaded. */
 
 import { pageCore } from './core-query.js';
+import { errorIn } from '../editor/check-script.js';
 import { showsTrace } from '../../lab/element/scene.js';
 import { lineOf } from '../../lab/engine/script.js';
+import { isLesson } from '../../lab/engine/script-text.js';
 import { readText } from '../../lab/engine/text-file.js';
 import { diagnosticOf, loadEngine, messageOf } from '../../lab/run/open.js';
 import { ownPlugin } from '../../lab/run/plugin-code.js';
@@ -83,6 +85,10 @@ export function receiveFiles({ field, onFile, onPlugin, untilOpen, notify, showE
  *   kind of file. `checksOwnCode`: it expects something of the user's JavaScript plug-in
  */
 export async function examine(text, stored) {
+  if (!stored && isLesson(text)) {
+    const error = await errorIn(text);
+    return error ? { error: error.where + error.message } : { isTrace: false, checksOwnCode: false };
+  }
   try {
     const { openLab } = await loadEngine();
     const lab = await openLab(text, { engine: 'in-page', core: pageCore(), isChecked: !stored, ...stored });

@@ -29,7 +29,7 @@ export async function followServedScript(page) {
   // A file that could not be opened may only end in the middle of a line.
   let previous = lab ? known : null;
   // A reload continues the tab's run, which may be older than the file. And the file may have grown since it was opened.
-  if (!lab || (isTheFiles(first) && (lab.setup.script || lab.script()) !== known))
+  if (!lab || (isTheFiles(first) && (first.lesson?.text || lab.setup.script || lab.script()) !== known))
     known = lab && showsFrames(lab) ? lab.script() : null;
   let warning = '';
   /** @type {string | null} */
@@ -85,7 +85,7 @@ async function read(src) {
 
 /** @param {import('./runs.js').Run} run */
 function isTheFiles(run) {
-  return (run.scenario ?? OWN) === OWN && !run.isEdited && !run.guide && !isHome(run);
+  return (run.scenario ?? OWN) === OWN && !run.isEdited && !run.lesson?.id && !isHome(run);
 }
 
 /** A run in which the user has acted stays open behind the new one. @param {Page} page @param {string} text */
@@ -95,6 +95,7 @@ function replace({ runs, navigation }, text) {
   const place = placeOf(last.element);
   const { element } = navigation.open(text, { scenario: OWN, isInPlace, isNext: true });
   element.autoplay = false;
-  returnTo(element, place);
+  if (last.lesson) element.dataset['card'] = last.lesson.card;
+  else returnTo(element, place);
   if (isInPlace) element.addEventListener('lab-ready', () => runs.discard(last.id), { once: true });
 }

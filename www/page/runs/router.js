@@ -6,7 +6,8 @@
 import { followBranches } from './branches.js';
 import { byId } from '../by-id.js';
 import { readCoreQuery } from './core-query.js';
-import { openGuide } from '../guides/guides.js';
+import { returnTo } from '../editor/keep-place.js';
+import { openLessonAt } from '../lessons/lessons.js';
 import { routeOf } from './routes.js';
 import { entryOf, setScreen } from './screens.js';
 import { openBroken } from '../library/stories.js';
@@ -14,7 +15,7 @@ import { notFound } from '../../lab/run/open.js';
 
 /** @typedef {import('./routes.js').Route} Route */
 /**
- * @typedef {import('../guides/guides.js').Page & Pick<import('../lab-page.js').Parts, 'autosave' | 'drawers' | 'redraw' | 'home'>} Page
+ * @typedef {import('../lessons/lessons.js').Page & Pick<import('../lab-page.js').Parts, 'autosave' | 'drawers' | 'redraw' | 'home'>} Page
  */
 
 /** The routes whose script the element finds by itself. */
@@ -42,8 +43,8 @@ export async function startRouter(page) {
     if (!state?.run) return;
     const route = routeOf(location, stories);
     const run = runs.find(state.run);
-    // The chapters of a lesson can share a run.
-    if (run && (route.kind !== 'guide' || run.element.dataset['address'] === location.hash)) {
+    // The cards of a lesson share a run.
+    if (run && (route.kind !== 'lesson' || run.element.dataset['address'] === location.hash)) {
       navigation.show(run);
       if (showBranchOf(state)) return;
     }
@@ -80,8 +81,8 @@ async function openFirst(page, route) {
 async function open(page, route) {
   const { kind, name } = route;
   if (kind === 'home') return page.home.open(name);
-  if (kind === 'guide') return openGuide(page, name);
-  if (kind === 'broken') return openBroken(page, name);
+  if (kind === 'lesson') return openLessonAt(page, name);
+  if (kind === 'broken') return openBroken(page, name, route.card);
   if (kind === 'unknown' && page.runs.shown().element.lab) {
     // A fragment that names no run must not replace the shown one.
     const ids = (await page.catalog.listing).map(({ id }) => id);
@@ -92,7 +93,7 @@ async function open(page, route) {
 }
 
 /** Points the shown element, which has not opened yet, at a route's script. @param {Page} page @param {Route} route */
-function aim({ runs, drawers }, { kind, name }) {
+function aim({ runs, drawers }, { kind, name, card }) {
   const run = runs.shown();
   const { element } = run;
   const src = kind === 'query' ? readCoreQuery(location.href, 'src').core : '';
@@ -103,7 +104,9 @@ function aim({ runs, drawers }, { kind, name }) {
   // A link with the user's own code is not a stranger's.
   if (kind === 'link' && !element.core && !element.plugin) element.pluginCode = drawers.plugins.forAddress();
   if (['story', 'scenario', 'unknown'].includes(kind)) element.scenario = name;
+  if (src && card) element.dataset['card'] = card;
   if (kind !== 'story') return;
+  if (card) returnTo(element, Number(card) - 1);
   run.scenario = name;
   setScreen(run, 'story');
   element.dataset['address'] = `#${name}`;

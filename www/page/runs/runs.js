@@ -4,7 +4,6 @@
  */
 
 import { screenOf } from './screens.js';
-import { STAGING } from '../../lab/element/tour/question.js';
 
 /** @typedef {import('../../lab/element.js').ConsensusLab} ConsensusLab */
 
@@ -15,7 +14,8 @@ import { STAGING } from '../../lab/element/tour/question.js';
  *   determined after opening
  * @property {boolean} isEdited - the user wrote its script
  * @property {string | null} draft - the editor's text when the run was left, if that differed from its script
- * @property {import('../guides/guides.js').Guide | null} guide - the tour or mission that it belongs to
+ * @property {import('../lessons/lessons.js').InLesson | null} lesson - the one that it belongs to
+ * @property {import('../lessons/former-guide.js').FormerGuide | null} [guide] - the same in an entry from before 0.3
  * @property {boolean} isPresented - it was shown as slides
  * @property {boolean} isStory - it was shown as a story
  */
@@ -23,7 +23,7 @@ import { STAGING } from '../../lab/element/tour/question.js';
 /**
  * `hasWork`: it is known to have the user's work. `given`: the number of actions with which it opened. `address`: the
  * URL fragment from when it was last shown. `cluster`: the home screen has started it.
- * @typedef {Omit<About, 'isPresented' | 'isStory'> & {id: number, element: ConsensusLab, hasWork: boolean, given: number | null,
+ * @typedef {Omit<About, 'isPresented' | 'isStory' | 'guide'> & {id: number, element: ConsensusLab, hasWork: boolean, given: number | null,
  *   address: string, cluster?: import('../home/cluster.js').HomeCluster | null}} Run
  */
 
@@ -47,7 +47,15 @@ import { STAGING } from '../../lab/element/tour/question.js';
 /** The `scenario` of a run that is neither a live cluster nor in the library. */
 export const OWN = 'own';
 
-const NEW_RUN = { scenario: null, isEdited: false, draft: null, guide: null, hasWork: false, given: null, address: '' };
+const NEW_RUN = {
+  scenario: null,
+  isEdited: false,
+  draft: null,
+  lesson: null,
+  hasWork: false,
+  given: null,
+  address: '',
+};
 
 /** Each open run has its own workers, so beyond this number the oldest is closed, and remains only in the store. */
 const RUNS_MAX = 8;
@@ -61,7 +69,10 @@ const REFLECTED = [
   'data-home',
   'engine',
   'data-address',
-  ...STAGING,
+  'data-card',
+  'data-lesson',
+  'data-present',
+  'tour',
   'ready',
   'paused',
   'failed',
@@ -183,27 +194,22 @@ function actionsOf({ element }) {
 }
 
 /**
- * Whether closing a run would lose something: the user's script, or an action that no tour's button has made.
+ * Whether closing a run would lose something: the user's script, or an action.
  * @param {Run} run
  */
 export function hasWork(run) {
-  const { guide, given } = run;
-  const lines = guide && 'tour' in guide ? guide.lines : null;
-  const isSwitch = (/** @type {string} */ line) => run.element.lab?.parseAction(line).verb === 'rule';
-  const isOwn = (/** @type {import('../../lab/run/saved/record.js').Action} */ action) =>
-    lines === null ||
-    (action.do === 'act' ? !(lines.includes(action.line) || isSwitch(action.line)) : action.do === 'strike');
+  const { given } = run;
   const actions = given === null ? [] : actionsOf(run).slice(given);
   const { realTime } =
     /** @type {import('../../lab/run/saved/journal.js').JournalledLab | null} */ (run.element.lab) ?? {};
   const hasActed = realTime?.hasActed || run.cluster?.isChanged();
-  return run.hasWork || hasActed || run.isEdited || run.draft !== null || actions.some(isOwn);
+  return run.hasWork || hasActed || run.isEdited || run.draft !== null || actions.length > 0;
 }
 
 /** @param {Run} run @returns {About} */
-export function aboutOf({ scenario, isEdited, draft, guide, element }) {
+export function aboutOf({ scenario, isEdited, draft, lesson, element }) {
   const isStory = screenOf({ element }) === 'story';
-  return { scenario, isEdited, draft, guide, isStory, isPresented: element.hasAttribute('data-present') };
+  return { scenario, isEdited, draft, lesson, isStory, isPresented: element.hasAttribute('data-present') };
 }
 
 /**

@@ -4,7 +4,7 @@
 
 import { messageOf } from '../../lab/run/open.js';
 import { ownPlugin } from '../../lab/run/plugin-code.js';
-import { sendCommand } from '../../lab/view/guide.js';
+import { sendCommand } from '../../lab/view/send-command.js';
 import { readCoreQuery } from './core-query.js';
 
 /**

@@ -6,7 +6,6 @@
 import { cardOf } from '../../lab/element/cards/request.js';
 import { cardsOf, tablesOf, titleOf, upToShown } from '../../lab/element/cards/deck.js';
 import { columnRequest } from '../../lab/element/table/columns.js';
-import { appended } from '../../lab/run/time/tables.js';
 
 /** @typedef {import('../../lab/element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../../lab/element/scene.js').Scene} Scene */
@@ -59,17 +58,6 @@ export async function figureOfMoment(element, columns) {
       ? cardOf(scene, shown.series, index, true)
       : cardOf({ ...scene, shown: { ...shown, named } }, { tables: [{ frame, since }], mainCount: 0 }, 0, true);
   return { title: titleOf(scene), cards: [card], notes: [] };
-}
-
-/**
- * A card for each of these frames of the shown branch, with what has happened since the one before.
- * @param {ConsensusLab} element
- * @param {number[]} frames - in order
- */
-export async function cardsAt(element, frames) {
-  const scene = await sceneOf(element);
-  const series = { tables: appended([], frames), mainCount: 0 };
-  return cardsOf(scene, series, [...frames.keys()]);
 }
 
 /**

@@ -10,9 +10,8 @@ import { isOffered, showsTrace } from '../../lab/element/scene.js';
 import { diagnosticOf, messageOf } from '../../lab/run/open.js';
 import { ownPlugin, sharedSource, sourceWords } from '../../lab/run/plugin-code.js';
 import { readStops } from '../../lab/run/play/stops.js';
-import { mostImportant } from '../../lab/text/slides.js';
-import { escaped, toEmbed } from '../../lab/text/tables.js';
-import { minorMarks } from './slides.js';
+import { toEmbed } from '../../lab/text/tables.js';
+import { minorMarks, mostImportant } from './main-marks.js';
 import { createStoryField } from './story-field.js';
 import { h, setAttribute, setText } from '../../viewer/dom.js';
 import { marksOf } from '../../lab/run/time/marks.js';
@@ -28,7 +27,7 @@ import { marksOf } from '../../lab/run/time/marks.js';
  * @property {string[]} columns - the ids of those that all its cards have; empty if each has its own
  * @property {(lab: Offer['lab'], tables: import('../../lab/element/cards/request.js').Tables) =>
  *   Promise<import('../../viewer/cards/card.js').Card[]>} cardsIn - the author's cards, from a lab with the same run
- * @property {Omit<Embedded, keyof Figure | 'sentence'>} run
+ * @property {Omit<Embedded, keyof Figure | 'sentence'> & {isLesson: boolean}} run
  * @property {(lab: Offer['lab'], frame: number) => Promise<Figure>} figureOf
  * @property {(element: import('../../lab/element.js').ConsensusLab) => Promise<Offer['lab']>} recordAhead
  * @property {(element: import('../../lab/element.js').ConsensusLab) => Promise<string>} cardsOf - as static HTML
@@ -174,18 +173,6 @@ function showDialog(title, ...parts) {
   dialog.showModal();
 }
 
-/** A mission needs the whole lab page, so its snippet is a frame. @param {string} link @param {Offer['copy']} copy */
-export function openMissionEmbed(link, copy) {
-  const { snippet, buttons } = snippetParts(copy, () => {});
-  snippet.value = `<iframe src="${escaped(link)}" title="A mission in the Consensus Lab" width="100%" height="720"></iframe>\n`;
-  showDialog(
-    'Embed this lesson',
-    h('p', { text: 'This lesson needs the whole lab, so it is embedded in an iframe.' }),
-    snippet,
-    buttons,
-  );
-}
-
 /** An element for the run, which has yet to be given its script. @param {Offer['lab']} lab */
 function previewOf({ setup }) {
   const preview = /** @type {import('../../lab/element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
@@ -232,7 +219,7 @@ function createPreview({ lab, run, figureOf, cardsOf, recordAhead }, fields) {
     const { frame, frames } = stepsOf(fields, source.status());
     const figure = await figureOf(source, frame);
     setAttribute(preview, 'frames', frames || null);
-    if (!run.tour) setAttribute(preview, 'frame', frame);
+    if (!run.isLesson) setAttribute(preview, 'frame', frame);
     return { ...figure, frames, sentence: headlineAt(source, frame) };
   }
   /** @param {string} script */
@@ -261,16 +248,17 @@ export async function openEmbed(offer) {
   const plugin = own?.wasm ? `${lab.setup.protocol.key}.wasm` : '';
   const { snippet, statusLine, take, buttons } = snippetParts(copy, () => drawn);
   const suggest = h('button', { type: 'button', text: 'Use the main tables' });
-  // A tour chooses its own moments.
-  const offered = Object.entries(fields).filter(([, { name }]) => !(run.tour && name.startsWith('frame')));
+  // A lesson chooses its own view and moments.
+  const offered = Object.entries(fields).filter(([, { name }]) => !(run.isLesson && /^(frame|view)/.test(name)));
+  if (run.isLesson) fields.View.value = '';
   const labels = offered.map(([text, field]) => h('label', {}, h('span', { text }), field));
-  const choices = h('div', { class: 'embed-choices' }, ...labels, run.tour ? null : suggest);
+  const choices = h('div', { class: 'embed-choices' }, ...labels, run.isLesson ? null : suggest);
   const untilPreviewed = async () => {
     await drawn;
     if (take.disabled) throw new Error('Correct the script first.');
     return preview;
   };
-  const story = run.tour || showsTrace(lab) ? null : createStoryField(offer, untilPreviewed);
+  const story = run.isLesson || showsTrace(lab) ? null : createStoryField(offer, untilPreviewed);
   const chosenStory = () => (fields.View.value === 'over-time' ? story : null);
   const drawNow = async () => {
     // The full lab sizes itself.
@@ -317,7 +305,7 @@ export async function openEmbed(offer) {
   if (chosenStory()) draw();
   else await drawNow();
   showDialog(
-    run.tour ? 'Embed this lesson' : 'Embed this run',
+    run.isLesson ? 'Embed this lesson' : 'Embed this run',
     choices,
     ...(story ? [story.part] : []),
     snippet,

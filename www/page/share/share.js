@@ -10,14 +10,12 @@ import { writeItf } from '../../lab/engine/checker.js';
 import { captureRun } from '../../lab/run/saved/capture.js';
 import { linkAt } from '../../lab/run/saved/link.js';
 import { sourceWords } from '../../lab/run/plugin-code.js';
-import { toSlides } from '../../lab/text/slides.js';
 import { cellsOf } from '../../lab/text/tables.js';
-import { fetchCss } from '../../viewer/css.js';
 import { h } from '../../viewer/dom.js';
-import { cardsAt, chosenColumns, figureOfMoment, figureOfRun, sceneOf } from './cards.js';
-import { openEmbed, openMissionEmbed } from './embed.js';
+import { chosenColumns, figureOfMoment, figureOfRun, sceneOf } from './cards.js';
+import { openEmbed } from './embed.js';
 import { DIAGRAM, csvOf, jsonLinesOf, keyMomentsOf, mermaidOf, shiVizOf } from './export-run.js';
-import { fillSlides } from './slides.js';
+import { slidesFile } from './slides.js';
 
 /** A scenario is recorded up to this frame when the user chooses among its moments. */
 const AHEAD_MAX = 300;
@@ -35,6 +33,7 @@ const NAME_CHARS_MAX = 60;
  * @typedef {object} Page
  * @property {() => ConsensusLab} shown
  * @property {() => string} scenario - the current scenario's id, or '' if the run was modified
+ * @property {() => import('../lessons/lessons.js').InLesson | null} lesson
  * @property {(text: string) => Promise<boolean>} copy
  * @property {() => Promise<void>} copyLink
  * @property {(words: string) => void} notify
@@ -77,7 +76,7 @@ async function momentOf(element) {
 }
 
 /**
- * Imported on first use: tours and the checker are bundled with this file, and must not wait for the editor's module.
+ * Imported on first use: lessons and the checker are bundled with this file, and must not wait for the editor's module.
  * @type {typeof import('../../lab/engine/editor.js').render}
  */
 const render = async (use) => (await import('../../lab/engine/editor.js')).render(use);
@@ -135,15 +134,23 @@ async function savedRun(element) {
 }
 
 /** @param {Page} page */
-async function embed({ shown, scenario, copy }) {
+async function embed({ shown, scenario, lesson: ownLesson, copy }) {
   const element = shown();
   await element.pause();
   const lab = await element.ready;
-  const address = element.hasAttribute('data-story') ? undefined : element.dataset['address'];
+  const lesson = ownLesson();
+  const address = lesson?.id ? element.dataset['address'] : undefined;
   const link = async () => (address ? new URL(address, location.href).href : element.toURL());
-  if (address && element.querySelector(':scope > .mission')) return openMissionEmbed(await link(), copy);
   const source = new URL('../element.js', location.href).href;
-  const run = { title: lab.setup.title, source, scenario: scenario(), script: element.script, tour: address?.slice(1) };
+  const script = lesson?.text || element.script;
+  const run = {
+    title: lab.setup.title,
+    source,
+    scenario: scenario(),
+    script,
+    tour: address?.slice(1),
+    isLesson: lesson !== null,
+  };
   const figureOf = async (/** @type {Lab} */ from, /** @type {number} */ at) => {
     const frame = from.frame({ frame: at });
     const table = await toHtml(cellsOf(from.setup, frame, columnsOf(from, [frame])));
@@ -196,30 +203,6 @@ async function spaceTime(element, address) {
   const story = lab.story(from, frame.frame - from + 1);
   const snapshot = { ...frame, messages: lab.messages(DIAGRAM.messages), story };
   return render(({ spaceTimeSvg }) => spaceTimeSvg(snapshot, { title, caption: words, url: address }));
-}
-
-/**
- * Exports the given frames of the current branch as HTML slides.
- * @param {ConsensusLab} element
- * @param {number[]} frames
- */
-async function slides(element, frames) {
-  const lab = await element.ready;
-  const cards = await cardsAt(element, frames);
-  const moments = frames.map((frame) => lab.frame({ frame }));
-  const explanations = await Promise.all(moments.map(({ frame, mark }) => mark === 'failure' && lab.explain(frame)));
-  const made = await render(({ cardsHtml }) =>
-    cards.map(({ headline, text, ...card }, index) => ({
-      explanation: explanations[index] || null,
-      time: card.when,
-      headline,
-      text,
-      card: cardsHtml({ title: '', cards: [card], notes: [] }),
-      notes: moments[index]?.reasons.map(({ text }) => text) ?? [],
-    })),
-  );
-  const [link, css] = await Promise.all([plainLink(element), fetchCss(import.meta.url, 'slides.css')]);
-  return toSlides({ title: lab.setup.title, link, slides: made, start: lab.startFrame() }, css);
 }
 
 /** @param {string} svg */
@@ -275,30 +258,6 @@ async function saveExcerpt({ shown, notify }, ending, make) {
 }
 
 /**
- * The button that replaces the menu's content with the slide picker.
- * @param {HTMLElement} container
- * @param {Page} page
- */
-function slidesEntry(container, { shown, notify }) {
-  const opener = h('button', { type: 'button', text: 'Slides …' });
-  opener.addEventListener('click', async () => {
-    const element = shown();
-    const lab = await recordAhead(element);
-    fillSlides(container, lab, async (frames) => {
-      container.hidePopover();
-      try {
-        const text = await slides(element, frames);
-        save(fileName(element, 'html'), new Blob([text], { type: 'text/html' }));
-        notify('Saved. Arrow keys change the slide, and n shows the notes.');
-      } catch (error) {
-        notify(error instanceof Error ? error.message : String(error));
-      }
-    });
-  });
-  return opener;
-}
-
-/**
  * @param {HTMLElement} container - the menu's container
  * @param {Page} page
  */
@@ -347,7 +306,11 @@ export function fillShare(container, page) {
     group('Copy the table', ...copies('the table', figureOfTable, ' table')),
     group(
       'Slides and paper',
-      slidesEntry(container, page),
+      entry('Slides (HTML)', async () => {
+        const element = shown();
+        const link = element.dataset['address'] ? page.address() : await plainLink(element);
+        save(fileName(element, 'html'), new Blob([await slidesFile(element, link)], { type: 'text/html' }));
+      }),
       entry('Print', () => window.print()),
     ),
     group('Save the table', ...images(cards(figureOfTable))),

@@ -12,20 +12,19 @@ const PORTRAIT_COLUMNS_MAX = 6;
 /**
  * @param {Record<'more' | 'menu' | 'setUp', HTMLElement>} parts - the menu opens below `more`, or below
  *   `setUp` where the header has no space for `more`
- * @param {Pick<import('./share.js').Page, 'shown' | 'scenario' | 'notify'> & {openSlides: () => Promise<void>,
- *   restart: () => void}} page
+ * @param {Pick<import('./share.js').Page, 'shown' | 'scenario' | 'lesson' | 'notify'>} page
  */
-export function createSharing({ more, menu, setUp }, { shown, scenario, notify, openSlides, restart }) {
+export function createSharing({ more, menu, setUp }, { shown, scenario, lesson, notify }) {
   async function copyLink() {
-    const guide = shown().dataset['address'];
-    const url = guide ? new URL(guide, location.href).href : await shown().toURL();
-    const others = guide ? 0 : (shown().status?.branches.length ?? 1) - 1;
+    const short = shown().dataset['address'];
+    const url = short ? new URL(short, location.href).href : await shown().toURL();
+    const others = short ? 0 : (shown().status?.branches.length ?? 1) - 1;
     const branches = others > 0 && (url.includes('#v4.') ? 'all branches' : 'only the shown branch');
     const contents = [branches, sourceWords(shown().lab?.setup)].filter(Boolean).join(', and ');
     const rest = contents && ` It contains ${contents}.`;
     if (await copy(url)) {
       const opens = shown().hasAttribute('data-story') ? 'this story' : 'with this card';
-      notify(guide ? `Copied the link. It opens ${opens}.` : `Copied the link to this moment.${rest}`);
+      notify(short ? `Copied the link. It opens ${opens}.` : `Copied the link to this moment.${rest}`);
     } else {
       history.replaceState(history.state, '', url);
       notify(`Not copied: the browser denied access to the clipboard. The link is in the address bar.${rest}`);
@@ -35,23 +34,22 @@ export function createSharing({ more, menu, setUp }, { shown, scenario, notify, 
   async function shareMore() {
     if (menu.matches(':popover-open')) return menu.hidePopover();
     const { fillShare } = await import('./share.js');
-    fillShare(menu, { shown, scenario, address, copy, copyLink, notify, present: () => void presentRun() });
+    fillShare(menu, { shown, scenario, lesson, address, copy, copyLink, notify, present: () => void presentRun() });
     menu.showPopover();
     placeSheet(menu, more.checkVisibility() ? more : setUp);
     menu.querySelector('button')?.focus();
   }
 
-  /** The URL for printouts. It names only the tour or the scenario, because a link to a frame is too long to type. */
+  /** The URL for printouts. It names only the lesson or the scenario, because a link to a frame is too long to type. */
   function address() {
     const id = shown().dataset['address']?.slice(1) ?? scenario();
-    return `${location.origin}${location.pathname}${id ? `#${id}` : location.search}`;
+    const query = id === '' || shown().src ? location.search : '';
+    return `${location.origin}${location.pathname}${query}${id && `#${id}`}`;
   }
 
   async function presentRun() {
-    const { present } = await import('../guides/present.js');
-    await openSlides();
-    if (present(shown, notify, restart))
-      notify('Page Down advances, Esc exits, b blanks the screen, n opens the notes.');
+    const { present } = await import('../lessons/present.js');
+    if (present(shown, notify)) notify('Page Down advances, Esc exits, b blanks the screen, n opens the notes.');
   }
 
   more.addEventListener('click', () => void shareMore());
@@ -67,7 +65,7 @@ export function createSharing({ more, menu, setUp }, { shown, scenario, notify, 
     const columns = (table?.querySelectorAll('thead th').length ?? 0) - 1;
     document.documentElement.toggleAttribute('data-landscape', columns > PORTRAIT_COLUMNS_MAX);
   });
-  const resumePresenting = () => import('../guides/present.js').then(({ present }) => present(shown, notify, restart));
+  const resumePresenting = () => import('../lessons/present.js').then(({ present }) => present(shown, notify));
   return { copyLink, present: presentRun, resumePresenting };
 }
 

@@ -12,9 +12,9 @@ const RIGHT_TO_LEFT = /[\u0590-\u08ff]/;
 /** After "a" or "A", these show that it is a node and not the article: punctuation, a function word or a verb. */
 const AFTER_NAME = new RegExp(
   '^(?:$|[^ ]| (?:and|or|to|at|by|in|on|of|for|from|with|without|because|but|up|both|still|already|only|twice|' +
-    'too|now|can|heard|got|won|began|caught|told|' +
+    'too|now|can|cannot|may|must|will|heard|got|won|began|caught|told|' +
     'repeatedly|had|did|came|became|sent|lost|left|led|took|gave|kept|read|wrote|found|saw|overwrote|\\d+|' +
-    '(?!status |signed |crossed |forged |committed entry)\\p{L}+(?:s|ed))(?![\\p{L}-]))',
+    '(?!status |yes(?!\\p{L})|prepared node|signed |crossed |forged |committed entry)\\p{L}+(?:s|ed))(?![\\p{L}-]))',
   'u',
 );
 /** The rest of a place in a file, such as `a.js:12`. */

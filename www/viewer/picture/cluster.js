@@ -17,7 +17,7 @@ import { layOutTree } from './tree.js';
 
 /**
  * @typedef {object} ClusterData
- * @property {Card} card
+ * @property {Card & {ringsAtMs?: number | undefined}} card - with `ringsAtMs`, it has the timeout rings of that time
  * @property {number} atMs - the time at which messages and timeouts are drawn
  * @property {boolean} isInteractive
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so the timeout rings are not updated

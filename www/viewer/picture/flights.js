@@ -3,8 +3,10 @@
  * messages; one whose label would overlap something shrinks to a dot. Lengths are in em.
  */
 
+import { roleIcon } from '../parts/role-icon.js';
 import { CROSS_RADIUS } from './ground.js';
 import { DISC_SHARE, labelBox, overlap } from './layout.js';
+import { roleOf } from './nodes.js';
 
 /** @typedef {import('../shapes.js').Message} Message */
 /** @typedef {import('./layout.js').Box} Box */
@@ -17,6 +19,8 @@ import { DISC_SHARE, labelBox, overlap } from './layout.js';
  *   text: string}} Flight
  */
 
+/** How far a node's badge sticks out, and the least sum of a direction's parts with which an arrow meets it. */
+const BADGE = { reach: 0.75, facing: 1.25 };
 /** Only the newest messages are drawn. */
 const FLIGHTS_MAX = 40;
 /** A message keeps to the right of the line between its nodes, so that the two directions pass each other. */
@@ -105,6 +109,11 @@ export function placeFlights({ card, atMs, isCompact, isLive }, layout, ground =
       y: from.y + dy * along + dx * (lane + aside),
     });
     const edge = Math.min(radius + 0.3, way / 2);
+    // A role's badge is at the upper left of its disc, where it would hide the arrow's tip.
+    const target = card.rows[arrow.to];
+    const isBadged =
+      isNamed && dx > 0 && dy > 0 && dx + dy > BADGE.facing && target && roleIcon(target.status, roleOf(target).tone);
+    const end = at(way - Math.min(edge + (isBadged ? BADGE.reach : 0), way / 2));
     const boxesFor = (/** @type {number} */ width) => {
       const first = Math.min(edge + (Math.abs(dx) * width + Math.abs(dy) * height) / 2, way / 2);
       return dodges.map(([further, aside]) => {
@@ -115,7 +124,7 @@ export function placeFlights({ card, atMs, isCompact, isLive }, layout, ground =
     };
     const canShow = text !== '' && text.length <= LABEL_CHARACTERS_MAX && !(isCrowded && texts.has(text));
     const boxes = canShow ? boxesFor(widthOf(text) * scale) : [];
-    const showsTip = (/** @type {Box} */ box) => isNamed && gapTo(box, at(way - edge)) >= TIP && isClear(box);
+    const showsTip = (/** @type {Box} */ box) => isNamed && gapTo(box, end) >= TIP && isClear(box);
     const labelled = boxes.find(showsTip) ?? boxes.find(isClear);
     const dots = boxesFor(height);
     const box = labelled ?? (isNamed ? undefined : dots.find(isFree)) ?? /** @type {Box} */ (dots[0]);
@@ -124,7 +133,7 @@ export function placeFlights({ card, atMs, isCompact, isLive }, layout, ground =
     /** @type {Flight['look']} */
     const look = arrow.isLost ? 'lost' : isNamed ? 'named' : message.fate === 'waiting' ? 'waiting' : 'under-way';
     const middle = { x: box.x + box.width / 2, y: box.y + height / 2 };
-    return [{ message, look, ...middle, start: at(edge), end: at(way - edge), text: labelled ? text : '' }];
+    return [{ message, look, ...middle, start: at(edge), end, text: labelled ? text : '' }];
   });
 }
 

@@ -118,11 +118,11 @@ export function drawNodes(list, data, layout, send) {
       once(badge, sign ?? '', () => badge.replaceChildren(...(sign ? [icon(sign)] : [])));
     },
   );
-  if (!data.isSkimmed && hasRings(data)) drawRings(list, card, data.atMs);
+  if (!data.isSkimmed && hasRings(data)) drawRings(list, card, card.ringsAtMs ?? data.atMs);
 }
 
-/** Time does not pass in the picture of a table. @param {ClusterData} data */
-const hasRings = ({ large, isLive }) => Boolean(large || isLive);
+/** Time does not pass in the picture of a table, unless its lesson is about that. @param {ClusterData} data */
+const hasRings = ({ large, isLive, card }) => Boolean(large || isLive || card.ringsAtMs !== undefined);
 
 /**
  * Shows how much of each node's timeout is left.

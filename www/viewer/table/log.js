@@ -232,6 +232,9 @@ export function logCell({ drawing, changes, isFailed }, { places, conflict, spar
       );
       const label = `${name}: ${[describe(shown), ...remarks].filter(Boolean).join(', ')}.`;
       put(width, due ? 'violated' : change ? 'changed' : '', label, box);
+      // After the last box there may be room for the entry that it has overwritten.
+      const was = entry && struck && struck.label !== entry.label && to === places.at(-1)?.to ? struck.label : '';
+      if (was && NOTE_MARGIN + NOTE_SIZE * scale * textWidth(`was ${was}`) <= spare) element.append(note(`was ${was}`));
     } else put(width, due ? 'violated' : 'blank', '');
   }
   // The end of a log that has fallen behind may lie in a gap.

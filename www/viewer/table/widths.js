@@ -83,8 +83,9 @@ const widthOfName = (name) => (textWidth(name) <= SHORT_NAME ? textWidth(name) :
 export function planColumns(card, survey, hostWidth, isLarge = false) {
   const isWide = isLarge && hostWidth > WIDE_TABLE;
   const names = [...survey.names, ...survey.headings, isWide ? 'crashed' : isLarge ? 'Node' : ''];
-  const widths = names.map(isWide ? textWidth : widthOfName);
-  const nameWidth = PADDING.name + survey.scale * Math.min(NAME_MAX, Math.max(...widths));
+  const widthOfNames = (/** @type {(name: string) => number} */ measure) =>
+    PADDING.name + survey.scale * Math.min(NAME_MAX, Math.max(...names.map(measure)));
+  let nameWidth = widthOfNames(isWide ? textWidth : widthOfName);
   let free = hostWidth - nameWidth - PADDING.table;
   /** @type {Sized[]} */
   const chosen = [];
@@ -97,6 +98,12 @@ export function planColumns(card, survey, hostWidth, isLarge = false) {
     if (isAdded) added += slot.width;
     else free -= slot.width;
     chosen.push(slot);
+  }
+  // A name wraps only where a column needs the room.
+  const unwrapping = widthOfNames(textWidth) - nameWidth;
+  if (!isLarge && unwrapping <= free - added) {
+    nameWidth += unwrapping;
+    free -= unwrapping;
   }
   free = shareOut(chosen, free - added, { hostWidth, nameWidth, isLarge });
   // They take only what is left, so that no other column moves.

@@ -14,7 +14,6 @@ mod headline;
 mod highlight;
 mod outdated;
 mod picture;
-pub(crate) mod plain;
 mod recorded;
 mod sequence;
 mod silence;
@@ -34,6 +33,7 @@ use crate::erased::{Erased, Memory, Value};
 use crate::model::{Model, Presentation};
 use crate::node::{Importance, NodeId, Roster};
 use crate::timeline::Timeline;
+use crate::view::plain;
 use crate::view::{Arg, EnvelopeInfo, MessageStyle, Narration, Phrase, Row, Tense, Voice, say};
 
 pub(crate) use collect::reply_phrase;
@@ -229,10 +229,11 @@ pub(crate) fn of_run(
     let mut changed = plain::Changes::default();
     if !found.has_phrases {
         let mut rows = changes::between(timeline, since, frame);
-        let columns = &Erased::info(timeline.world().rules()).columns;
-        if is_plugin {
+        let info = Erased::info(timeline.world().rules());
+        let columns = &info.columns;
+        if let Some(loaded) = &info.loaded {
             rows.iter_mut().filter(|row| !row.status_was.is_empty()).for_each(without_changes);
-            changed = plain::changes(&rows, columns);
+            changed = loaded.describe_changes(&rows, columns);
         } else {
             rest.append(&mut changes::in_rows(&rows, columns));
         }

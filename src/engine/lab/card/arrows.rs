@@ -25,8 +25,9 @@ pub struct CardArrow {
 }
 
 /// The messages that the text is about, or else those in flight and the last loss on each link. The divide of a partition
-/// stands for those that it has stopped, and in a small picture also for those that it will stop.
-pub(super) fn choose(card: &TableCard, kind: CardKind) -> Vec<CardArrow> {
+/// stands for those that it has stopped, and in a small picture also for those that it will stop. It does not stand for
+/// one that a written table names, which `is_written` says.
+pub(super) fn choose(card: &TableCard, kind: CardKind, is_written: bool) -> Vec<CardArrow> {
     let since = card.since.min(card.frame.saturating_sub(1));
     let is_new_loss = |it: &CardMessage| match kind {
         _ if it.fate != "lost" => false,
@@ -39,7 +40,8 @@ pub(super) fn choose(card: &TableCard, kind: CardKind) -> Vec<CardArrow> {
         let (Some(from), Some(to)) = (card.row_of(&message.from), card.row_of(&message.to)) else { continue };
         let is_lost = message.fate == "lost";
         let is_stopped = is_lost || (message.fate == "in flight" && kind != CardKind::Large);
-        if from == to || (is_stopped && card.are_parted(from, to)) {
+        let is_wanted = is_written && card.has_named_messages;
+        if from == to || (is_stopped && !is_wanted && card.are_parted(from, to)) {
             continue;
         }
         let is_alike = |it: &&CardMessage| is_new_loss(it) && it.from == message.from && it.to == message.to;
@@ -84,7 +86,7 @@ mod tests {
             has_named_messages,
             ..TableCard::default()
         };
-        choose(&card, kind).iter().map(|it| format!("{} {}", card.rows[it.to].name, it.label)).collect()
+        choose(&card, kind, false).iter().map(|it| format!("{} {}", card.rows[it.to].name, it.label)).collect()
     }
 
     #[test]

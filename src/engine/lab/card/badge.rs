@@ -58,6 +58,9 @@ pub(super) fn choose(
         return badge(BadgeKind::Turn, "The mistake");
     }
     let is_violated = frame.properties.iter().any(|property| property.status == "broken");
+    if request.is_written() && request.replaces_marks {
+        return badge(BadgeKind::Violation, if is_violated { "Invariant violated" } else { GOES_WRONG });
+    }
     if frame.mark == "failure" {
         let of_assertion = if request.is_written() { GOES_WRONG } else { "Assertion fails" };
         let text = if lab.is_assertion_failure(frame.frame) { of_assertion } else { "Invariant violated" };

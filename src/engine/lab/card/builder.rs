@@ -142,7 +142,7 @@ impl CardBuilder {
         card.has_named_messages = !named.is_empty();
         let messages = if card.has_named_messages { named } else { recent_messages(lab, request, frame) };
         card.messages = messages.into_iter().map(message).collect();
-        card.arrows = arrows::choose(card, request.kind);
+        card.arrows = arrows::choose(card, request.kind, request.is_written());
 
         let (count, total) = (card.rows.len(), lab.node_count());
         card.ring = match request.kind {

@@ -66,7 +66,7 @@ impl TableCard {
 
     /// Adds its ring and arrows to its sides and messages.
     pub(crate) fn with_picture(mut self) -> Self {
-        self.arrows = arrows::choose(&self, CardKind::Table);
+        self.arrows = arrows::choose(&self, CardKind::Table, false);
         self.ring = Ring::large(self.rows.len(), 1.0, &self.sides);
         self
     }

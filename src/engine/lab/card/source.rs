@@ -57,7 +57,14 @@ pub fn table_card(lab: &mut dyn Lab, source: CardSource<'_>, named: &[&str], sta
 
 fn written(tables: &[WrittenTable], index: usize) -> CardRequest {
     let table = &tables[index];
+    let read = |(id, nodes): &(&str, Vec<String>)| ReadColumn {
+        id: (*id).to_owned(),
+        violators: nodes.clone(),
+        ..ReadColumn::default()
+    };
     CardRequest {
+        reads: table.failed.iter().map(read).collect(),
+        replaces_marks: table.failed.is_some(),
         since: table.since,
         frame: table.frame,
         time_ms: table.time_ms,

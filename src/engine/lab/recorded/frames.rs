@@ -1,10 +1,11 @@
 //! What a program's own frames show beyond other traces: partitions, and captions in the author's words or in plain ones.
 
 use super::TraceLab;
-use crate::lab::caption::{HEADLINE_CHARS_MAX, plain, shorten};
+use crate::lab::caption::{HEADLINE_CHARS_MAX, shorten};
 use crate::lab::words::beginning;
 use crate::lab::{Caption, Highlight};
 use crate::trace::Network;
+use crate::view::plain;
 use crate::view::{Cell, CutLink, EnvelopeInfo, MessageStyle, Row, list_of};
 
 /// More arrows would hide the nodes of a picture. A caption's list of events has all of them.
@@ -63,7 +64,12 @@ impl TraceLab {
             "" => {
                 let mut sentences = changes.sentences;
                 if has_new_sides {
-                    sentences.insert(0, if is_parted { "The network splits" } else { "The network heals" }.to_owned());
+                    let sentence = match (network.sides(since).is_empty(), is_parted) {
+                        (true, _) => "The network splits",
+                        (false, true) => "The partition changes",
+                        (false, false) => "The network heals",
+                    };
+                    sentences.insert(0, sentence.to_owned());
                 }
                 sentences.extend(sending(&messages));
                 let rest = sentences.iter().skip(1).map(|sentence| format!("{sentence}."));

@@ -44,9 +44,10 @@ pub fn entry_label(entry: &Entry) -> String {
 fn log(node: &NodeView<'_, Raft>) -> Drawing {
     let log = &node.state.log;
     let first = (log.last_index() + 1).saturating_sub(ENTRIES_SHOWN).max(log.first_index());
+    let has_terms = node.rules.entry_term(1) != 0;
     let entries = log.iter_from(first).map(|(index, entry)| SequenceEntry {
         label: entry_label(entry),
-        term: Some(entry.term),
+        term: has_terms.then_some(entry.term),
         is_committed: index <= node.state.commit_index,
     });
     Drawing::Sequence { first, compacted: log.base().index, entries: entries.collect() }

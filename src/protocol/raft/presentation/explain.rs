@@ -18,12 +18,12 @@ pub fn label(message: &Message) -> String {
         Message::RequestVoteResponse(_) => "✕ no",
         Message::AppendEntries(message) => {
             let index = |count: usize| message.prev_log_index.saturating_add(count as u64);
+            let labels = message.entries.iter().take(LABEL_BYTES_MAX).map(crate::presentation::appearance::entry_label);
+            let listed = labels.collect::<Vec<_>>().join(" ");
             match message.entries.len() {
                 0 => "heartbeat",
-                1 => {
-                    let label = crate::presentation::appearance::entry_label(&message.entries[0]);
-                    return if label.len() <= LABEL_BYTES_MAX { label } else { format!("entry {}", index(1)) };
-                }
+                _ if listed.len() <= LABEL_BYTES_MAX => return listed,
+                1 => return format!("entry {}", index(1)),
                 count => return format!("entries {}–{}", index(1), index(count)),
             }
         }

@@ -54,7 +54,7 @@ function situationOf(moment) {
 export function drawOffers(scene) {
   const { layout, shown, send } = scene;
   if (shown.isSkimmed) return;
-  const offers = isInteractive(scene) && !shown.isGuided && !shown.series?.steps ? offersAt(scene, 0) : [];
+  const offers = isInteractive(scene) && !shown.hasGoal && !shown.series?.steps ? offersAt(scene, 0) : [];
   // A run that has its own events is there to be read first.
   const hasMain = Boolean(shown.series?.hasLiveCard);
   const shownOffers = offers.map((offer) => ({

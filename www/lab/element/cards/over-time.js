@@ -46,7 +46,7 @@ export function drawOverTime(scene) {
   const isRealTime = lab.realTime?.presentMs(status) !== undefined;
   const hasLiveCard =
     !series.steps &&
-    (isRealTime || (shown.isFree && shown.controls === 'full' && !shown.isGuided && !isAuthored && !showsTrace(lab)));
+    (isRealTime || (shown.isFree && shown.controls === 'full' && !shown.hasGoal && !isAuthored && !showsTrace(lab)));
   const isAtLiveCard = hasLiveCard && (isRealTime ? model.isLive : status.frame === status.frames);
   const isOpenEnded =
     !showsTrace(lab) &&
@@ -60,7 +60,7 @@ export function drawOverTime(scene) {
   const isAtTable = table?.frame === status.frame || isAtEnd;
   if (table && isAtTable && !isPlaying) series.clockMs = timeOf(scene, table);
   if (!isPending) {
-    const isDue = shown.snapFrom === status.frame && !isAtTable && !isPlaying && !shown.isGuided;
+    const isDue = shown.snapFrom === status.frame && !isAtTable && !isPlaying;
     const nearest = table ?? tables[0];
     shown.snapFrom = undefined;
     if (isDue && nearest) send({ do: 'seek', frame: nearest.frame });
@@ -130,8 +130,7 @@ function timeOf(scene, table) {
 export function stripOf({ lab, shown }, { tables, mainCount, explanation, steps }) {
   const isWritten = tables.some(({ written }) => written);
   return {
-    // Below a guide's card, the pictures would push the captions out of sight.
-    hasPictures: shown.canPicture && !shown.isGuided && shown.rowsMax <= NODES_MAX,
+    hasPictures: shown.canPicture && shown.rowsMax <= NODES_MAX,
     parts: lab.setup.parts,
     hasRequestLines: Boolean(shown.home || lab.realTime) && lab.setup.requests.length > 0,
     hasOwnColumns:
@@ -157,7 +156,7 @@ export function cardsData(scene, series, first = 0, end = Infinity) {
     tables: series.tables
       .slice(first, end)
       .map(({ frame, since }) => ({ frame, key: `${since}.${frame}.${failures.has(frame)}` })),
-    hasWhy: shown.controls === 'full' && !shown.isGuided && !series.steps && !showsFrames(scene.lab),
+    hasWhy: shown.controls === 'full' && !series.steps && !showsFrames(scene.lab),
     isInteractive: isInteractive(scene),
     cardAt: (index) => {
       try {

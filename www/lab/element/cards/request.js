@@ -6,6 +6,7 @@
 import { readsAt } from '../failure/failures.js';
 import { columnRequest } from '../table/columns.js';
 import { isCounted } from '../scene.js';
+import { writtenRequest } from '../../run/time/written-tables.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/messages.js').CardRequest} CardRequest */
@@ -22,6 +23,7 @@ export function cardOf(scene, { tables, mainCount, explanation, steps }, index, 
   const { lab, shown, model } = scene;
   const table = tables[index] ?? { frame: 0, since: 0 };
   const { frame, since, written } = table;
+  const storyFrames = shown.written.map((one) => one.frame);
   const isExplained = index < mainCount;
   const columns = {
     ...columnRequest(scene, written),
@@ -37,15 +39,14 @@ export function cardOf(scene, { tables, mainCount, explanation, steps }, index, 
     startFrame: steps || showsSteps(scene) ? model.start : undefined,
     omitsPicture: !hasPicture,
     treeFrame: shown.isFree || shown.home ? frame : (explanation?.frame ?? tables.at(-1)?.frame),
-    headline: (written ?? table).headline,
-    text: (written ?? table).text,
+    headline: table.headline,
+    text: table.text,
     instead: table.instead,
     notes: table.instead ? table.messages : [],
-    storyFrames: written && shown.written.map((one) => one.frame),
-    messageIds: written?.messages,
     isExplained,
     isFailure: frame === explanation?.frame,
     reads: readsAt(lab, model.status.branch, frame),
+    ...(written && writtenRequest(written, storyFrames)),
     columns,
   };
   return { ...lab.card(steps && explanation ? ofStep(scene, request, explanation) : request), number: index + 1 };

@@ -55,11 +55,11 @@ import { hasSteps } from '../../text/chain.js';
 /** A line of an explanation brings in its own column, unless that is among so many of the explanation's. */
 const REQUIRED_COLUMNS = 2;
 
-/** Whether the scenario has yet to be run to its end. A guide reveals it step by step instead. @param {Scene} scene */
+/** Whether the scenario has yet to be run to its end. @param {Scene} scene */
 export function isUnrecorded({ lab, shown, model: { isToRun, status } }) {
   // A step at the very end may have been reached by a seek, which does not judge the run.
   const isOpen = isToRun || (status.endMs === lab.setup.endMs && !isDecided(status.outcome));
-  return isOpen && !shown.isFree && !shown.isGuided && !lab.realTime && !shown.recorded.has(status.branch);
+  return isOpen && !shown.isFree && !shown.slides && !lab.realTime && !shown.recorded.has(status.branch);
 }
 
 /** @param {Scene} scene @returns {Series} */
@@ -75,7 +75,7 @@ export function chooseTables(scene) {
   const stops = stopsOf(shown, model.status).map(({ frame }) => frame);
   if (stops.length > 0) return { ...plain, tables: appended([], stops) };
   extend(scene, seen);
-  if (shown.home || (shown.isGuided && !shown.isExplained)) {
+  if (shown.home || (shown.hasGoal && !shown.isExplained)) {
     if (shown.home) seen.showsMain = false;
     return { ...plain, tables: seen.usual };
   }

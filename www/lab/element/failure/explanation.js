@@ -7,7 +7,7 @@ import { remedyAt } from './remedy.js';
 import { chooseTables, replayedBy, scopeOf } from '../cards/table-series.js';
 import { violationAt } from './violation.js';
 import { isEmbeddedStory } from '../scene.js';
-import { isAssertionAt, mainFailureOf } from '../../run/time/marks.js';
+import { mainFailureOf } from '../../run/time/marks.js';
 import { stopsOf } from '../../run/play/stops.js';
 import { hasSteps, placeOf } from '../../text/chain.js';
 import { once, show } from '../../../viewer/dom.js';
@@ -20,7 +20,7 @@ import { renderExplanation } from '../../view/failure/explanation.js';
 const COLUMNS_MAX = 4;
 
 /**
- * Decides whether the explanation is open. It opens by itself at a failure, unless the user has put it away, a guide is
+ * Decides whether the explanation is open. It opens by itself at a failure, unless the user has put it away, a lesson is
  * telling the story, or an embed has not been asked for it.
  * @param {Scene} scene
  * @param {import('../../view/failure/violation.js').Violation | null} violation - that of the shown frame
@@ -37,7 +37,7 @@ export function chooseFailure(scene, violation) {
   const failure = shown.series
     ? failureFor(scene, shown.series.tables.findLast((table) => table.frame <= frame)?.frame ?? 0)
     : (shown.followed?.frame ?? violation?.frame ?? mainFailureOf(lab, model.marks));
-  if (failure === undefined || (shown.hasAuthor && isAssertionAt(lab, failure))) {
+  if (failure === undefined) {
     shown.isExplained = null;
     return undefined;
   }
@@ -46,9 +46,9 @@ export function chooseFailure(scene, violation) {
   const isDue = isOverTime ? Boolean(shown.series?.explanation) : isAtFailure && violation?.summary !== null;
   // The drawer covers no card unasked, and takes no tool from the user.
   const mayOpen = shown.controls === 'full' && shown.isWide && !shown.isStory && !shown.isToolWanted;
-  if (isDue && mayOpen && !shown.isGuided) shown.isExplained ??= true;
+  if (isDue && mayOpen && !shown.hasGoal && !shown.slides) shown.isExplained ??= true;
   // An embed's cards have nothing that would open it again.
-  if (isOverTime && !shown.isGuided && shown.controls !== 'full') shown.isExplained = true;
+  if (isOverTime && shown.controls !== 'full') shown.isExplained = true;
   return failure;
 }
 
@@ -94,7 +94,7 @@ export function drawExplanation(scene, at) {
       lines: explanation && !offersSteps ? explanation.chain.map(lineOf) : [],
       shortLines: explanation ? explanation.shortChain.map(lineOf) : [],
       names: frame.rows.map(({ name }) => name),
-      isClosable: shown.controls !== 'full' && (shown.isGuided || !isOverTime),
+      isClosable: shown.controls !== 'full' && !isOverTime,
       hasTabs: shown.controls === 'full',
       hasSource: shown.drawSource !== undefined,
       shown: model.status.frame,

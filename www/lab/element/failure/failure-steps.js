@@ -95,15 +95,14 @@ function headOf(scene, explanation, failed) {
 
 /** @param {Scene} scene @param {Explanation} explanation @param {Frame | null} failed */
 function linksOf(scene, { frame, requests }, failed) {
-  const { controls, isGuided } = scene.shown;
+  const { controls } = scene.shown;
   /** @type {import('../../view/failure/step-list.js').Link[]} */
   const links = [];
   const remedy = failed && remedyAt(scene, failed, []);
   if (remedy?.action) links.push({ ...remedy.action, help: `${remedy.label}: ${remedy.words}` });
   if (requests && controls === 'full')
     links.push({ title: 'Client history', command: { do: 'follow-chain', failure: frame, frame, tab: 'clients' } });
-  if (controls !== 'none' && !isGuided)
-    links.push({ title: 'Columns', command: { do: 'column-menu' }, look: 'steps-columns' });
+  if (controls !== 'none') links.push({ title: 'Columns', command: { do: 'column-menu' }, look: 'steps-columns' });
   links.push({ title: 'All tables', command: { do: 'all-tables' }, look: 'all-tables' });
   return links;
 }

@@ -61,8 +61,8 @@ export function remedyAt(scene, frame, proven) {
     aside,
     words: isOne ? `${first.title}.` : `${some(suspects.map(({ title }) => `“${title}”`))}.`,
     without: isOne && !first.isOn ? first.breaksWithout : '',
-    // A guide has its own button.
-    action: command && shown.controls !== 'none' && !shown.isGuided ? { command, title } : null,
+    // Switching a rule would spoil a goal.
+    action: command && shown.controls !== 'none' && !shown.hasGoal ? { command, title } : null,
   };
 }
 

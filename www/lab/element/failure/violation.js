@@ -55,14 +55,13 @@ function summaryAt({ lab, model: { marks } }, frame) {
  * @returns {Violation | null}
  */
 export function violationAt(scene, frame) {
-  const { lab, model, shown } = scene;
+  const { lab, model } = scene;
   const broken = violatedAt(lab.setup, frame);
   const [latest, ...others] = broken;
-  if (!latest && (frame.mark !== 'failure' || shown.hasAuthor)) return null;
+  if (!latest && frame.mark !== 'failure') return null;
   const marks = model.marks.filter((mark) => mark.kind === 'failure' && mark.frame <= frame.frame);
   const last = marks.at(-1);
-  const isAssertion =
-    !shown.hasAuthor && last?.frame === frame.frame && last.isAssertion && latest?.frame !== frame.frame;
+  const isAssertion = last?.frame === frame.frame && last.isAssertion && latest?.frame !== frame.frame;
   // A property that has time to recover stops holding before it counts as violated.
   const since = latest?.frame ?? 0;
   const start = isAssertion || !latest ? frame : (marks.find((mark) => mark.frame >= since) ?? frame);

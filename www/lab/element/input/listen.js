@@ -43,7 +43,7 @@ export function listen({ host, root, signal, shown, layout, playback, drawing, s
   document.addEventListener('visibilitychange', onHidden, { signal });
   const removePrintout = () => layout.main.querySelector('.printout')?.remove();
   const onPrint = () => {
-    if (hasStaticFigure(host)) return;
+    if (hasStaticFigure(host) || shown.slides) return;
     if (shown.isSkimmed) {
       playback.pause();
       drawing.sliderMoved(false);
@@ -59,12 +59,7 @@ export function listen({ host, root, signal, shown, layout, playback, drawing, s
   });
   const rail = layout.timeline.querySelector('.rail');
   for (const part of [layout.body, layout.head, layout.bar, rail]) if (part) sizes.observe(part);
-  const onGuide = () => {
-    lookForGuide({ layout, shown });
-    drawing.request();
-  };
-  layout.guide.addEventListener('slotchange', onGuide, { signal });
-  // Lets the host page send commands that have no public method, such as a guide's "play until".
+  // Lets the host page send commands that have no public method.
   const onCommand = (/** @type {Event} */ event) => {
     const { detail } = /** @type {CustomEvent<Asked>} */ (event);
     detail.done = send(detail.command).then(() => {});
@@ -120,20 +115,10 @@ export function measure({ host, layout: { body, head, bar, timeline }, shown }) 
   return isNew;
 }
 
-/** Detects whether a guide is shown beside the run. @param {Needs<'layout' | 'shown'>} needs */
-export function lookForGuide({ layout, shown }) {
-  const slot = /** @type {HTMLSlotElement} */ (layout.guide.firstElementChild);
-  const isGuided = slot.assignedElements().length > 0 || slot.nextElementSibling !== null;
-  if (shown.isGuided !== isGuided) shown.isExplained = null;
-  shown.isToolWanted &&= shown.isGuided === isGuided;
-  if (!isGuided && shown.isNamedByGuide) Object.assign(shown, { named: [], isNamedByGuide: false });
-  shown.isGuided = isGuided;
-  layout.body.toggleAttribute('data-guided', shown.isGuided);
-}
-
 /** @param {Needs<'shown' | 'send'>} needs @param {KeyboardEvent} event */
 function onKey({ shown, send }, event) {
-  if (event.defaultPrevented || event.isComposing) return;
+  // Slides have their own keys.
+  if (event.defaultPrevented || event.isComposing || shown.slides) return;
   const command = commandFor({
     key: (shown.stops.length > 0 && CLICKER[event.key]) || event.key,
     shift: event.shiftKey,

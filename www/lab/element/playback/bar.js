@@ -87,7 +87,7 @@ function drawViewMenu(scene, hasStops) {
         title,
         isShown: id === listed,
       })),
-      hasColumns: (tab === 'state' || tab === 'over-time') && !shown.isGuided,
+      hasColumns: tab === 'state' || tab === 'over-time',
       otherTables: series?.hasMain ? otherTables : '',
       unit: series ? 'key' : shown.unit,
       speed: model.speed,

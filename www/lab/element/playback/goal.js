@@ -13,7 +13,7 @@ import { hasNewLeader } from '../../run/time/leaders.js';
  * @param {string} until - `end`, a time, or a search query
  * @param {import('../../run/play/playback.js').Goal['isMeant']} [isMeant]
  */
-export async function aim({ lab, exclusive, playback, shown }, until, isMeant) {
+async function aim({ lab, exclusive, playback, shown }, until, isMeant) {
   const untilMs = stopTimeMs(lab, until);
   if (untilMs !== null) {
     playback.aim({ hits: [], untilMs });

@@ -13,7 +13,7 @@ function modeOf(scene) {
   const isRecorded = lab.follower?.isRecorded();
   const words = isRecorded ? 'Real time' : 'Simulated';
   if (lab.realTime?.isRunning) return [words, isRecorded && model.isLive ? 'stop' : 'present'];
-  const isOffered = isInteractive(scene) && !shown.isGuided;
+  const isOffered = isInteractive(scene) && !shown.hasGoal;
   const start = isRecorded ? 'again' : 'start';
   const offer = (isOffered || lab.realTime) && lab.follower ? start : undefined;
   return [isOffered || isRecorded || lab.follower?.recording ? words : '', offer];

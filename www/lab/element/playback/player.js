@@ -2,7 +2,7 @@
  * Starts and stops playback, and keeps the view state and the element's events in sync with it.
  */
 
-import { aim, aimAtPauses, dropAim } from './goal.js';
+import { aimAtPauses, dropAim } from './goal.js';
 import { showsTrace } from '../scene.js';
 import { note } from '../view-state.js';
 import { isAssertionAt, isChanged, isScriptsRun, marksOf } from '../../run/time/marks.js';
@@ -48,11 +48,6 @@ export function createPlayer({ lab, exclusive, shown, playback, walk, reflection
         if (status.frame >= rows.frame) await walk.seek(Math.max(0, (rows.steps[0]?.frame ?? 0) - 1));
         playback.aim({ hits: lab.story(rows.frame, 1), untilMs: Infinity });
       }
-      play();
-    },
-    /** @param {string} until - `end`, a time or a query */
-    async playUntil(until) {
-      await aim(goal, until);
       play();
     },
     /** @param {import('../../view/commands.js').Pause} pause @param {boolean} isOn */

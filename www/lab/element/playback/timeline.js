@@ -38,7 +38,7 @@ export function drawTimeline(scene, stops) {
     layout.timeline,
     {
       ...scale,
-      scale: `${status.branch}.${shown.hasAuthor}.${model.marks.length}.${outages.length}.${outages.at(-1)?.to}.${scale.scale}`,
+      scale: `${status.branch}.${model.marks.length}.${outages.length}.${outages.at(-1)?.to}.${scale.scale}`,
       now: hasNow && series?.isAtLiveCard ? null : { frame: status.frame, timeMs: nowMs },
       words: `${placeOf(scene)}, ${clockOf(lab)(nowMs)}: ${model.caption.headline}.`,
       outages: () => placeOutages(model, outages, scale, numbered),
@@ -52,7 +52,7 @@ export function drawTimeline(scene, stops) {
     send,
   );
   const lanes = { branches: steps ? [] : branchesOf(scene), branch: status.branch, place: scale.place };
-  renderLanes(layout.timeline, { ...lanes, isInteractive: isInteractive(scene) && !shown.isGuided }, send);
+  renderLanes(layout.timeline, { ...lanes, isInteractive: isInteractive(scene) }, send);
 }
 
 /**
@@ -83,11 +83,6 @@ function placeOutages({ marks, nowMs }, outages, scale, numbered) {
   return outages.map(({ from, to }) => [place(from), to === Infinity ? 1 : place(endOf(to))]);
 }
 
-/** An author's text says what goes wrong, so beside it no assertion has a mark. @param {Pick<Scene, 'shown' | 'model'>} scene */
-function shownMarks({ shown, model: { marks } }) {
-  return shown.hasAuthor ? marks.filter(({ isAssertion }) => !isAssertion) : marks;
-}
-
 /** The frames of a counterexample's steps in the shown branch, while it is being compared. @param {Scene} scene */
 export function comparedSteps({ layout, shown: { steps }, model }) {
   const side = steps?.branches.indexOf(model.status.branch) ?? -1;
@@ -102,9 +97,8 @@ function numberedMoments(scene) {
   return compared ? [...new Set(compared)].map((frame, at) => ({ frame, label: labels[at] })) : series?.tables;
 }
 
-/** A guide may be about to ask whether the cluster still works. @param {Scene} scene @param {Numbered[]} [numbered] */
-function outagesOf({ lab, shown, model: { marks, status } }, numbered) {
-  if (shown.isGuided) return [];
+/** @param {Scene} scene @param {Numbered[]} [numbered] */
+function outagesOf({ lab, model: { marks, status } }, numbered) {
   const find = outagesOfLabs.get(lab) ?? createOutages(lab);
   outagesOfLabs.set(lab, find);
   return find(status.branch, (numbered ? numbered.at(-1) : marks[status.keys - 1])?.frame ?? 0);
@@ -116,7 +110,7 @@ function outagesOf({ lab, shown, model: { marks, status } }, numbered) {
  * @param {{isStrip: boolean, hasNow: boolean}} cards - `hasNow`: the right end is the live card
  * @returns {Scale}
  */
-function byNumber({ shown, model }, moments, { isStrip, hasNow }) {
+function byNumber({ model }, moments, { isStrip, hasNow }) {
   const frames = moments.map(({ frame }) => frame);
   if (hasNow) frames.push(Math.max(model.status.frames, (frames.at(-1) ?? 0) + 1));
   const gaps = Math.max(1, frames.length - 1);
@@ -126,7 +120,7 @@ function byNumber({ shown, model }, moments, { isStrip, hasNow }) {
     place: ({ frame }) => positionOf(axis, { frame, timeMs: 0 }),
     momentAt: (at) => ({ frame: frames[Math.round(at * gaps)] ?? frames[0] ?? 0, timeMs: 0 }),
     // The cards above have their headlines.
-    marks: () => pinsOf(moments, shownMarks({ shown, model })).map((pin) => (isStrip ? { ...pin, label: '' } : pin)),
+    marks: () => pinsOf(moments, model.marks).map((pin) => (isStrip ? { ...pin, label: '' } : pin)),
   };
 }
 
@@ -165,7 +159,7 @@ function byTime(scene) {
     scale: `${spanMs}.${isComplete}.${spanMs === 0 ? frames : axis.length}`,
     place: ({ frame, timeMs }) => positionOf(axis, { frame, timeMs: spanMs === 0 ? 0 : timeMs }),
     momentAt: (at) => momentAt(axis, at),
-    marks: () => shownMarks(scene),
+    marks: () => marks,
   };
 }
 

@@ -135,8 +135,8 @@ export const WORDS = {
   tour: {
     values: 'string',
     words:
-      'The id of a built-in guided tour, such as `1-first-steps` or `raft/4-one-vote-each`; `/2` after it opens the second chapter. ' +
-      'Its chapters select the scenario, the rules and the frame.',
+      'The id of a built-in lesson, such as `1-first-steps` or `raft/4-one-vote-each`; `/2.3` after it opens the third card of its second part. ' +
+      'The lesson selects the scripts and the frames. A lesson of your own goes where a script does.',
   },
   rules: {
     values: 'string',
@@ -177,8 +177,8 @@ export const WORDS = {
   frames: {
     values: 'string',
     words:
-      'Frames to show as slides: `3,7,9`. Buttons, arrow keys and presentation remotes move between them. ' +
-      'Each is compared with the one before it, and all are printed.',
+      'Frames to show as slides: `3,7,9`. Buttons, arrow keys and presentation remotes reveal one card after the other. ' +
+      'Each is compared with the one before it, and all are printed. With a `view` or all controls, they are the stops of that view.',
   },
   autoplay: {
     values: 'boolean',
@@ -195,7 +195,7 @@ export const WORDS = {
     values:
       "'table' | 'over-time' | 'relations' | 'inside' | 'messages' | 'picture' | 'space-time' | 'clients' | 'logs'",
     words:
-      'The view to show: by default `table`, or `over-time` for frames and for a script that writes its own tables. With `controls="full"` it is `over-time`, except for a tour, a history or more than 50 nodes. `table` includes the picture if the element is tall enough. ' +
+      'The view to show: by default `table`, or `over-time` for frames and for a script that writes its own tables. With `controls="full"` it is `over-time`, except for a history or more than 50 nodes. `table` includes the picture if the element is tall enough. ' +
       '`inside` requires a protocol with per-node tables, and `clients` one that serves client requests.',
   },
   columns: {

@@ -3,7 +3,7 @@
  */
 
 import { hasStaticFigure } from './static-figure.js';
-import { isUntitledTrace } from '../../engine/script-text.js';
+import { isLesson, isUntitledTrace } from '../../engine/script-text.js';
 import { loadDiagrams, loadPanes, loadTools, loadView } from '../load-parts.js';
 import { withTimeout } from '../../engine/engine-error.js';
 import { homeOf } from '../../run/homes.js';
@@ -25,6 +25,9 @@ const PROGRESS_AFTER_MS = 1000;
 /** A run that opens sooner than this needs no notice: it would only flash. */
 const NOTICE_AFTER_MS = 300;
 
+/** The lesson that each element shows. @type {WeakMap<HTMLElement, import('../lesson/lesson.js').OpenLesson>} */
+const lessons = new WeakMap();
+
 /**
  * @param {HTMLElement} host
  * @param {import('../stage.js').StageOptions} given
@@ -37,16 +40,34 @@ export async function openRun(host, given, show, signal) {
   const parts = isFull ? loadTools() : loadView(host.getAttribute('view') ?? '');
   // A failure is reported below, where it is awaited.
   parts?.catch(() => {});
-  const extras = given.tour ? await withTimeout(import('../extras.js'), 'The tour could not be loaded.') : null;
-  const chapter = await extras?.openChapter(host, given, signal);
-  const { wanted, frames: chosen } = chapter?.options ?? given;
-  const frames = readStops(chosen);
+  /** @type {import('../lesson/lesson.js').OpenLesson | undefined} */
+  let lesson = lessons.get(host);
+  /** @param {string} text - of a lesson that is not built in */
+  const runOfLesson = async (text) => {
+    if (!lesson?.isTurning) {
+      const { openLesson } = await withTimeout(import('../extras.js'), 'The lesson could not be loaded.');
+      lesson = await openLesson(/** @type {import('../../element.js').ConsensusLab} */ (host), given, text);
+      signal.throwIfAborted();
+      lessons.set(host, lesson);
+    }
+    lesson.isTurning = false;
+    return lesson.wanted(given.wanted);
+  };
+  const isKnownLesson = lesson?.isTurning || given.tour !== '' || isLesson(given.wanted.text ?? '');
+  if (!lesson?.isTurning) {
+    lesson?.close();
+    lessons.delete(host);
+    lesson = undefined;
+  }
+  // A file shows only when it has been read that it is a lesson.
+  const wanted = isKnownLesson ? await runOfLesson(given.wanted.text ?? '') : { ...given.wanted, runOfLesson };
+  const frames = lesson ? [] : readStops(given.frames);
   const frame = wanted.frame ?? frames[0] ?? null;
   const watcher = watcherOf(show);
   // A built-in scenario tells its story only in the cards.
   const allowsBrokenStory = wanted.text !== null || Boolean(wanted.src) || host.getAttribute('view') === 'over-time';
   // The lab's page checks what its user types. Any other text that it sets may come from a stored run.
-  const isChecked = !chapter && (wanted.text === null ? Boolean(wanted.src) : !host.hasAttribute('data-framed'));
+  const isChecked = !lesson && (wanted.text === null ? Boolean(wanted.src) : !host.hasAttribute('data-framed'));
   const asked = { ...wanted, frame, allowsBrokenStory, isChecked, watcher };
   const opened = await openWanted(asked, signal);
   if (signal.aborted) opened.lab.dispose();
@@ -63,8 +84,11 @@ export async function openRun(host, given, show, signal) {
         .pop(),
   );
   if (isFull) await loadDiagrams(opened.lab.setup).catch(({ message }) => opened.notices.push(message));
-  const written = frames.length > 0 || (wanted.rules && !opened.isBrokenStory) ? [] : readWritten(opened, isFull);
-  const slides = await beginStory(host, wanted, opened, written, signal);
+  const isOtherRun = !lesson && (frames.length > 0 || (wanted.rules && !opened.isBrokenStory));
+  const written = isOtherRun ? [] : readWritten(opened, isFull);
+  const slides = lesson ? [] : await beginStory(host, wanted, opened, written, signal);
+  const isPresented = frames.length > 0 && !lesson && !isFull && !host.getAttribute('view');
+  if (lesson || isPresented) opened.tab = 'over-time';
   const stops = slides.length > 0 && !isFull ? slides : await recordStops(opened.lab, frames, signal, watcher);
   signal.throwIfAborted();
   // A link names its own view, and a history of client requests opens in theirs.
@@ -80,7 +104,7 @@ export async function openRun(host, given, show, signal) {
   if (stops.length < frames.length && !watcher.isCancelled())
     opened.notices.push(`This run ends before step ${frames[stops.length]}.`);
   const own = host.hasAttribute('data-framed') ? await homeOf(opened) : null;
-  return { ...opened, wanted, stops, written, chapter, own };
+  return { ...opened, wanted, stops, written, lesson, isPresented, own };
 }
 
 /**

@@ -79,7 +79,7 @@ export function createReflection({ host, lab, playback, emit, speak, link, isExp
     words = null;
     // Only the visible element writes the URL.
     if (!link || host.hidden || playback.isPlaying() || lab.status().frames === 0) return;
-    // A tour or mission has a short address.
+    // A lesson or a story has a short address.
     // If the run is too long for a link, clear the fragment so that it does not point to another run.
     const fragment = host.dataset['address'] ?? (await link().catch(() => location.pathname + location.search));
     if (signal.aborted || host.hidden || playback.isPlaying()) return;

@@ -41,7 +41,6 @@ export function readLook(element) {
     hasPageKeys: element.keys === 'page',
     label: element.label,
     labPage: element.labPage,
-    hasGuide: element.tour !== '' || element.querySelector(':scope > [slot="guide"]') !== null,
     // The lab's page sets these two.
     isFramed: element.hasAttribute('data-framed'),
     tool: element.dataset['tool'],

@@ -25,10 +25,7 @@ export function drawDiagrams({ lab, layout, shown }, card, sheet) {
     layout.side.querySelector('.side-diagrams') ??
       layout.side.appendChild(cueScrolling(h('div', { class: 'side-diagrams' })))
   );
-  const offered = isShown ? lab.diagrams() : [];
-  // A tour with a tree is about that tree and the table, which the other diagrams would push out of view.
-  const trees = offered.filter(({ body }) => body.kind === 'tree');
-  const all = shown.isGuided && trees.length > 0 ? trees : offered;
+  const all = isShown ? lab.diagrams() : [];
   const narrow = all.filter(({ body }) => body.kind === 'phases' || body.kind === 'tree');
   const beside = isSplit(shown) && !shown.isPhone ? narrow.slice(0, 1) : [];
   const data = { rows: card.rows, indexPrefix: lab.setup.appearance.indexPrefix };

@@ -34,7 +34,7 @@ export function drawTable(scene) {
     parts: lab.setup.parts,
     caption: `${placeOf(scene)} · ${clockOf(lab)(nowMs)} · ${changes}`.trim(),
     isInteractive: isInteractive(scene),
-    hasColumnMenu: shown.controls !== 'none' && !shown.isGuided,
+    hasColumnMenu: shown.controls !== 'none',
     isPlaying,
     isSkimmed: shown.isSkimmed,
     aheadMs: nowMs - frame.timeMs,

@@ -4,7 +4,7 @@
  */
 
 import { isBranchOfStep } from '../../engine/script-text.js';
-import { ladderLines } from '../../run/guides/tour.js';
+import { ladderLines } from '../../run/ladder.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../view/tools/ladder.js').Card} Card */

@@ -112,7 +112,7 @@ export function drawPanels(scene) {
   // A trace cannot be changed.
   const isFixed = showsTrace(lab);
   const isExplained = !layout.explanation.hidden;
-  const hasAssertions = !shown.isFree && !shown.isGuided && !isChanged(lab, model.marks);
+  const hasAssertions = !shown.isFree && !shown.hasGoal && !isChanged(lab, model.marks);
   const checks = {
     properties: lab.setup.properties,
     statuses: model.frame.properties,
@@ -125,7 +125,7 @@ export function drawPanels(scene) {
   const hasTab = {
     why: shown.failure !== undefined && !shown.series?.steps,
     clients: lab.setup.requests.length > 0,
-    script: shown.isFramed && !shown.isGuided,
+    script: shown.isFramed && !shown.hasGoal,
   };
   show(layout.toolTabs, !isFixed);
   show(layout.toolBody, !isFixed && !isExplained);
@@ -135,7 +135,7 @@ export function drawPanels(scene) {
     setAttribute(tab, 'aria-pressed', String(tool === (isExplained ? 'why' : shown.tool)));
   }
   if (layout.toolBody.hidden) return;
-  show(layout.checker, shown.tool === 'rules' && !shown.isGuided);
+  show(layout.checker, shown.tool === 'rules' && !shown.hasGoal);
   // A cut link adds lines to the partition, which is above the matrix that the reader is using.
   const matrix = layout.panels.links.section;
   const top = matrix.matches(':is(:focus-within, :hover):not([hidden])') ? boxOf(matrix).top : null;
@@ -206,7 +206,7 @@ function drawRules(body, { lab, model: { frame }, send, shown }) {
       fixedBy: lab.setup.verdict?.fixedBy ?? [],
       fixedWithout: lab.setup.verdict?.fixedWithout ?? [],
       ruleResults: shown.ruleResults ?? {},
-      tours: shown.tours,
+      lessons: shown.lessons,
       describeCounterexample: (result) => describeCounterexample(result, (id) => titleOf(lab, id)),
     },
     send,

@@ -19,16 +19,11 @@ import { h, icon, once, setAttribute, show } from '../../../viewer/dom.js';
 import { renderNodeMenu } from '../../view/tools/node-menu.js';
 
 export { createOffers } from '../actions/offers.js';
-export { toursByRule } from '../../run/guides/tours-by-rule.js';
+export { lessonsByRule } from '../../run/lessons/by-rule.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 
-export const loadToolStyle = lazySheet(() =>
-  fetchCss(import.meta.url, '../style/screen.css', '../style/panels.css', '../style/present.css'),
-);
-
-/** A slide only counts the rules that are off if there are more than this. */
-const NAMED_MAX = 3;
+export const loadToolStyle = lazySheet(() => fetchCss(import.meta.url, '../style/screen.css', '../style/panels.css'));
 
 /** The rules seldom change, so their description is cached. @type {WeakMap<object, {of: string, words: string}>} */
 const ruleWords = new WeakMap();
@@ -52,9 +47,7 @@ function drawRulesOff({ lab, shown, layout: { rulesOff: badge }, model: { frame 
     const off = rulesOff(lab.setup, frame.rules).filter((rule) => !given.includes(rule));
     show(badge, off.length > 0);
     badge.title = off.map(({ title }) => `Off: ${title}`).join('\n');
-    const named = off.length > NAMED_MAX ? [] : off;
-    const names = h('span', { class: 'rules-named', text: named.map(({ title }) => title).join(' · ') });
-    badge.replaceChildren(icon('off'), h('b', { text: `${count(off.length, 'rule')} off` }), names);
+    badge.replaceChildren(icon('off'), h('b', { text: `${count(off.length, 'rule')} off` }));
   });
 }
 
@@ -65,7 +58,7 @@ function drawRulesOff({ lab, shown, layout: { rulesOff: badge }, model: { frame 
 function drawAbout({ lab, layout, shown, model, send }) {
   const { status, frame, marks } = model;
   const { about, isFree } = shown;
-  if (isFree || shown.isGuided) return show(layout.about, false);
+  if (isFree || shown.hasGoal) return show(layout.about, false);
   const of = frame.rules.join();
   if (ruleWords.get(lab)?.of !== of)
     ruleWords.set(lab, { of, words: of === '' ? '' : rulesOf(lab.setup, frame.rules) });

@@ -21,7 +21,7 @@ const FORMS = /** @type {const} */ ([
 
 /** @param {Scene} scene */
 export function drawEventTabs({ lab, layout, shown, send }) {
-  const isShown = FORMS.some(({ tab }) => tab === shown.tab) && shown.controls !== 'none' && !shown.isGuided;
+  const isShown = FORMS.some(({ tab }) => tab === shown.tab) && shown.controls !== 'none';
   show(layout.eventTabs, isShown);
   if (!isShown) return;
   keep(

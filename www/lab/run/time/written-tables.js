@@ -52,3 +52,24 @@ export function firstActionOf(lab, marks) {
   const isOwn = (/** @type {{frame: number}} */ { frame }) => frame > first.frame && lab.frame({ frame }).isByHand;
   return unscripted(marks).find(isOwn)?.frame ?? Infinity;
 }
+
+/**
+ * What an author's table asks of its card.
+ * @param {WrittenTable} table
+ * @param {number[]} storyFrames - those of all tables of its story
+ * @returns {import('../../engine/messages.js').CardRequest}
+ */
+export function writtenRequest({ since, frame, timeMs, headline, text, messages, columns, failed }, storyFrames) {
+  return {
+    since,
+    frame,
+    timeMs: timeMs ?? undefined,
+    treeFrame: storyFrames.at(-1),
+    headline,
+    text,
+    storyFrames,
+    messageIds: messages,
+    columns: { named: columns, used: columns },
+    ...(failed && { replacesMarks: true, reads: [{ id: failed[0], violators: failed[1] }] }),
+  };
+}

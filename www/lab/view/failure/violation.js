@@ -22,19 +22,18 @@ import { prose } from '../../../viewer/parts/prose.js';
 
 /**
  * @param {HTMLElement} host
- * @param {{violation: Violation | null, names: readonly string[], isBrief?: boolean}} data - a null violation hides the
- *   host. `isBrief` only names the invariants, because an author says what went wrong
+ * @param {{violation: Violation | null, names: readonly string[]}} data - a null violation hides the host
  * @param {import('../commands.js').Send} send
  */
-export function renderViolation(host, { violation, names, isBrief = false }, send) {
+export function renderViolation(host, { violation, names }, send) {
   show(host, violation !== null);
   if (!violation) return;
-  once(host, JSON.stringify([violation, isBrief]), () => {
+  once(host, JSON.stringify(violation), () => {
     const { kind, title, help, words, frame, when, step, summary, isPast } = violation;
     const verdict =
       kind === 'assertion' ? 'An assertion fails.' : `“${title}” ${isPast ? 'was violated earlier' : 'is violated'}.`;
-    const more = `${kind === 'assertion' ? ` ${help}` : ''}${addendumOf(isBrief ? { ...violation, overdue: '' } : violation)}`;
-    const what = !isBrief && h('span', { class: 'what-failed' }, ' ', ...prose(words, names));
+    const more = `${kind === 'assertion' ? ` ${help}` : ''}${addendumOf(violation)}`;
+    const what = h('span', { class: 'what-failed' }, ' ', ...prose(words, names));
     host.className = isPast ? 'violation is-past' : 'violation';
     host.replaceChildren(
       icon('alert'),

@@ -17,7 +17,7 @@ import { button, h, keep, onPress, setAttribute, setText, show } from '../../../
  * @property {string[]} fixedBy - rules that fix the scenario when enabled
  * @property {string[]} fixedWithout - rules that fix it when disabled
  * @property {Record<string, RuleResult>} ruleResults - what the checker has found without each rule
- * @property {Record<string, {id: string, title: string}[]>} tours - the tours that use each rule
+ * @property {Record<string, {id: string, title: string}[]>} lessons - the lessons that use each rule
  * @property {(result: RuleResult) => string} describeCounterexample
  */
 
@@ -61,7 +61,7 @@ export function renderRules(host, data, send) {
         (item, rule) => {
           drawRule(item, rule, data);
           drawCounterexample(item, data.ruleResults[rule.id], data, send);
-          drawTours(item, data.tours[rule.id] ?? [], send);
+          drawLessons(item, data.lessons[rule.id] ?? [], send);
         },
       );
     },
@@ -191,17 +191,17 @@ function drawCounterexample(item, result, { describeCounterexample }, send) {
 }
 
 /**
- * The tours that use the rule.
+ * The lessons that use the rule.
  * @param {HTMLElement} item
- * @param {RulesData['tours'][string]} tours
+ * @param {RulesData['lessons'][string]} lessons
  * @param {Send} send
  */
-function drawTours(item, tours, send) {
-  const line = /** @type {HTMLElement} */ (item.querySelector('.toured'));
-  show(line, tours.length > 0);
+function drawLessons(item, lessons, send) {
+  const line = /** @type {HTMLElement} */ (item.querySelector('.taught'));
+  show(line, lessons.length > 0);
   keep(
     line,
-    tours,
+    lessons,
     ({ id }) => id,
     ({ id, title }) =>
       button(send, { do: 'open', scenario: null, script: '', tour: id }, { class: 'link', text: `Lesson: ${title}` }),
@@ -244,7 +244,7 @@ function makeRule(rule, send) {
         text: 'See it',
       }),
     ),
-    h('p', { class: 'toured', hidden: true }),
+    h('p', { class: 'taught', hidden: true }),
   );
 }
 
