@@ -1652,6 +1652,10 @@ export type WrittenTable = {
    */
   messages: Array<number>;
   /**
+   * If its author makes it red, the id of a column and the nodes whose cells are marked in it.
+   */
+  failed: [string, Array<string>] | null;
+  /**
    * The time that heads it, in milliseconds, if its `when` line names one. Its frame may be earlier.
    */
   timeMs: number | null;
@@ -3346,6 +3350,116 @@ export type ParsedScript = {
    * The frame from which the sender of a link changed the run.
    */
   changedFrom: number | null;
+};
+
+/**
+ * A lesson. A plain story is a lesson of one part.
+ */
+export type Lesson = {
+  /**
+   * Empty if the text has no `lesson` line.
+   */
+  title: string;
+  /**
+   * What follows the last card. It may be empty.
+   */
+  summary: string;
+  /**
+   * The runs of each story: its own, and then its replays.
+   */
+  parts: Array<Array<LessonRun>>;
+};
+
+/**
+ * One run of a lesson.
+ */
+export type LessonRun = {
+  /**
+   * Its script, with a blank line for each other line of the lesson before its end.
+   */
+  script: string;
+  /**
+   * One for each of its tables, up to a `without` line.
+   */
+  prompts: Array<Prompt>;
+};
+
+/**
+ * What a table has for its reader, besides its card. A text that it lacks is empty.
+ */
+export type Prompt = {
+  /**
+   * With answers it precedes the card. With a goal it is the task.
+   */
+  question: string;
+  /**
+   * In the author's order.
+   */
+  answers: Array<LessonAnswer>;
+  /**
+   * The label of the button that reveals the card.
+   */
+  action: string;
+  /**
+   * What the reader has to reach from this table on.
+   */
+  goal: LessonGoal | null;
+  /**
+   * Whether the picture plays the time since the previous table.
+   */
+  isAnimated: boolean;
+};
+
+/**
+ * An answer to a question.
+ */
+export type LessonAnswer = {
+  /**
+   * A reader's progress stores the answer by it.
+   */
+  label: string;
+  /**
+   * Exactly one answer of a question is.
+   */
+  isRight: boolean;
+  /**
+   * Why it is wrong.
+   */
+  why: string;
+};
+
+/**
+ * A goal.
+ */
+export type LessonGoal = {
+  /**
+   * A condition, as in a search.
+   */
+  condition: string;
+  /**
+   * For how long it has to stay true.
+   */
+  forMs: number;
+  /**
+   * Verbs, each with how often it may be used. Without any, all actions are allowed.
+   */
+  allowed: Array<[string, number]>;
+  /**
+   * From the vaguest on.
+   */
+  hints: Array<string>;
+  /**
+   * Script lines that reach it. Their number is its par.
+   */
+  solution: Array<string>;
+  /**
+   * Whether every step counts, and not only the reader's actions.
+   */
+  countsEvents: boolean;
+  /**
+   * What a reader is told who has reached it at par.
+   */
+  solved: string;
 };
 
 /**
