@@ -59,7 +59,7 @@ async function storyDeck(text, rules) {
   lab.seek(written[0]?.frame ?? 0);
   const look = /** @type {any} */ ({ tab: 'over-time', controls: 'mini', wanted });
   const shown = createShown(
-    { ...opened, isPlaced: false, wanted, written, stops: [], lesson: undefined, own: null },
+    { ...opened, isPlaced: false, isPresented: false, wanted, written, stops: [], lesson: undefined, own: null },
     look,
   );
   shown.written = written;

@@ -104,7 +104,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
 /**
  * A lesson's cannot be closed.
  * @typedef {ReturnType<typeof import('../../viewer/slides/slides.js').createSlides> & {close?: () => void,
- *   allParts: () => Promise<{title: string, parts: import('../../viewer/slides/slides.js').Part[]}>}} Slides
+ *   allParts: () => Promise<{title: string, parts: import('../../viewer/slides/model.js').Part[]}>}} Slides
  */
 
 /**

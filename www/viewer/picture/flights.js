@@ -8,6 +8,7 @@ import { CROSS_RADIUS } from './ground.js';
 import { DISC_SHARE, labelBox, overlap } from './layout.js';
 import { roleOf } from './nodes.js';
 
+/** @typedef {import('../shapes.js').Card} Card */
 /** @typedef {import('../shapes.js').Message} Message */
 /** @typedef {import('./layout.js').Box} Box */
 /** @typedef {import('./layout.js').Layout} Layout */
@@ -60,7 +61,7 @@ const NAMED_DODGES = [0, 0.6, -0.6, 1.2, -1.2, 1.8, -1.8, 2.4, -2.4, 3, -3, 3.6,
 /**
  * A card's arrows. Those of named messages are halfway, as all are in a table's card. One that has no room for its label
  * is only an arrow.
- * @param {{card: Pick<import('../shapes.js').Card, 'arrows' | 'messages' | 'hasNamedMessages'>, atMs: number,
+ * @param {{card: Pick<Card, 'arrows' | 'messages' | 'hasNamedMessages'> & Partial<Pick<Card, 'rows'>>, atMs: number,
  *   isCompact?: boolean, isLive?: boolean | undefined}} data
  * @param {Layout} layout
  * @param {Partial<ReturnType<typeof import('./ground.js').drawGround>>} [ground] - what no label may cover
@@ -110,7 +111,7 @@ export function placeFlights({ card, atMs, isCompact, isLive }, layout, ground =
     });
     const edge = Math.min(radius + 0.3, way / 2);
     // A role's badge is at the upper left of its disc, where it would hide the arrow's tip.
-    const target = card.rows[arrow.to];
+    const target = card.rows?.[arrow.to];
     const isBadged =
       isNamed && dx > 0 && dy > 0 && dx + dy > BADGE.facing && target && roleIcon(target.status, roleOf(target).tone);
     const end = at(way - Math.min(edge + (isBadged ? BADGE.reach : 0), way / 2));

@@ -8,7 +8,7 @@ import { h } from '../dom.js';
 import { loadStyle } from '../style.js';
 import { createSlides, keyOf, placeOf } from './slides.js';
 
-/** @typedef {{title: string, link: string, parts: import('./slides.js').Part[]}} ExportedSlides */
+/** @typedef {{title: string, link: string, parts: import('./model.js').Part[]}} ExportedSlides */
 
 async function start() {
   const { title, link, parts } = /** @type {ExportedSlides} */ (
@@ -17,7 +17,7 @@ async function start() {
   const slides = createSlides({
     title,
     count: parts.length,
-    partAt: (index) => /** @type {import('./slides.js').Part} */ (parts[index]),
+    partAt: (index) => /** @type {import('./model.js').Part} */ (parts[index]),
     printed: parts,
     onMove: (place) => history.replaceState(null, '', `#${keyOf(place)}`),
   });

@@ -6,7 +6,7 @@
 import { h } from '../dom.js';
 import { moveMessages, renderCluster } from '../picture/cluster.js';
 
-/** The cluster at each time at which something happens, and until when it stays so. @typedef {{card: import('../shapes.js').Card, untilMs: number}[]} Motion */
+/** @import { Motion } from './model.js' */
 
 /** In the page's time: a message's flight, the longest wait for a timer, and the whole. */
 const FLIGHT_MS = 1000;

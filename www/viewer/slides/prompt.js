@@ -8,7 +8,7 @@
 import { h, once, setAttribute } from '../dom.js';
 import { prose } from '../parts/prose.js';
 
-/** @typedef {import('./slides.js').Slide} Slide */
+/** @typedef {import('./model.js').Slide} Slide */
 
 /** Whether the reader has something to do before a card is revealed. @param {Slide} card */
 export const isPrompted = ({ prompt }) => Boolean(prompt && (prompt.answers.length > 0 || prompt.action !== ''));

@@ -15,12 +15,7 @@ import { addMotion } from './motion.js';
 import { drawCover, drawEnd, drawWords, isPrompted } from './prompt.js';
 import { cardsAcross, sizeToFit } from './size.js';
 
-/**
- * `startsReplay`: it is the first card of another run of the same script. With `ringsAtMs`, its picture has the timeouts of that time.
- * @typedef {import('../cards/card.js').Card & {prompt?: import('../shapes.js').Prompt, startsReplay?: boolean,
- *   ringsAtMs?: number | undefined, motion?: import('./motion.js').Motion}} Slide
- */
-/** One row of cards. @typedef {{title: string, cards: Slide[], strip: import('../index.js').Deck['strip']}} Part */
+/** @import { Part, Slide } from './model.js' */
 /** Both count from 0. @typedef {{part: number, card: number}} Place */
 /**
  * @typedef {object} Options

@@ -8,8 +8,8 @@ import { writtenRequest } from '../time/written-tables.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('../../engine/shapes.js').WrittenTable} WrittenTable */
-/** `run` is the index of its run within the part. @typedef {import('../../../viewer/slides/slides.js').Slide & {run: number}} LessonCard */
-/** @typedef {Omit<import('../../../viewer/slides/slides.js').Part, 'cards'> & {cards: LessonCard[]}} LessonPart */
+/** `run` is the index of its run within the part. @typedef {import('../../../viewer/slides/model.js').Slide & {run: number}} LessonCard */
+/** @typedef {Omit<import('../../../viewer/slides/model.js').Part, 'cards'> & {cards: LessonCard[]}} LessonPart */
 
 /** An animation has at most so many states, the last ones before its table, and looks back over so many steps. */
 const STATES_MAX = 60;
@@ -53,7 +53,7 @@ export async function partOf(runs, open) {
   return part;
 }
 
-/** @param {Lab} lab @param {WrittenTable} table @returns {import('../../../viewer/slides/motion.js').Motion} */
+/** @param {Lab} lab @param {WrittenTable} table @returns {import('../../../viewer/slides/model.js').Motion} */
 function motionOf(lab, { since, frame, timeMs }) {
   const first = Math.max(1, since, frame - STEPS_MAX + 1);
   const steps = lab.story(first, frame - first + 1);
