@@ -1,4 +1,4 @@
-//! `counterexamples`: switches off each rule of a protocol in turn and searches for a counterexample. Writes a script
+//! `find --each-rule`: switches off each rule of a protocol in turn and searches for a counterexample. Writes a script
 //! for each one found, and a table of all rules, in Markdown for people and in JSON for programs such as the page.
 //!
 //! For a rule without a counterexample, the table states the rule's purpose and measures its effect in a scenario that
@@ -32,25 +32,47 @@ const EVENTS_MAX: u64 = 200_000;
 /// If a counterexample is not proved shortest, the search is repeated with the state limit multiplied by this factor.
 const PROOF_FACTOR: u64 = 10;
 
-/// Search for a counterexample without each rule that is on by default
-///
-/// Writes a table, FOLDER/PROTOCOL.md and .json, and a scenario for each counterexample, FOLDER/PROTOCOL/RULE.txt. The
-/// limits apply to each rule; the defaults are --states 150000 --moves 100000 --events 200000.
+const HEADING: &str = "A table of all rules";
+
 #[derive(clap::Args)]
-pub struct Counterexamples {
-    /// Where to write the files
-    folder: PathBuf,
-    /// A folder of scenarios. For a rule without a counterexample, the table measures one that the rule fixes
-    #[arg(long, value_name = "FOLDER")]
+pub struct EachRule {
+    /// Switch off each default rule in turn, and write FOLDER/PROTOCOL.md, its .json, and FOLDER/PROTOCOL/RULE.txt. The
+    /// limits apply to each rule [default: --states 150000 --moves 100000 --events 200000]
+    #[arg(long = "each-rule", value_name = "FOLDER", help_heading = HEADING)]
+    #[arg(conflicts_with_all = ["paths", "is_check", "is_json", "output", "seed", "is_trusted", "off"])]
+    folder: Option<PathBuf>,
+    /// A folder of scripts. For a rule without a counterexample, the table measures one that the rule fixes
+    #[arg(long, value_name = "FOLDER", requires = "folder", help_heading = HEADING)]
     scenarios: Option<PathBuf>,
     /// Search only for these rules (separated by commas), and keep the other rows of the existing table
-    #[arg(long, value_name = "RULES", value_delimiter = ',', requires = "protocol")]
+    #[arg(long, value_name = "RULES", value_delimiter = ',', requires_all = ["folder", "protocol"], help_heading = HEADING)]
     only: Vec<String>,
     /// Try up to this many seeds of the random search, until a counterexample is as short as in the existing table
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(requires = "folder", help_heading = HEADING)]
     seeds: u64,
-    #[command(flatten)]
-    options: SearchOptions,
+}
+
+impl EachRule {
+    /// The searches that these options ask for, if any.
+    pub fn with<'a>(&'a self, options: &'a SearchOptions) -> Option<Counterexamples<'a>> {
+        let Self { folder, scenarios, only, seeds } = self;
+        Some(Counterexamples {
+            folder: folder.as_ref()?,
+            scenarios: scenarios.as_deref(),
+            only,
+            seeds: *seeds,
+            options,
+        })
+    }
+}
+
+pub struct Counterexamples<'a> {
+    folder: &'a Path,
+    scenarios: Option<&'a Path>,
+    only: &'a [String],
+    seeds: u64,
+    options: &'a SearchOptions,
 }
 
 /// What is known about one rule.
@@ -82,7 +104,7 @@ impl Searched {
     }
 }
 
-impl Counterexamples {
+impl Counterexamples<'_> {
     pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
         let supervisor = Supervisor::new(self.options.time_limit_ms)?;
         let scenarios = self.read_scenarios(cx)?;
@@ -208,7 +230,7 @@ impl Counterexamples {
     /// The scenarios whose verdict names a fix, shortest first.
     fn read_scenarios(&self, cx: &Context) -> Result<Vec<(PathBuf, Scenario)>, CallError> {
         let mut files = Vec::new();
-        if let Some(folder) = &self.scenarios {
+        if let Some(folder) = self.scenarios {
             find_files(folder, &mut files)?;
         }
         let mut texts =
@@ -237,7 +259,7 @@ impl Counterexamples {
             let data = json!({ "reason": rule.breaks_without, "measured": "Not measured." });
             return Row { markdown: format!("| `{id}` | {title} | {purpose} | Not measured. |"), data };
         };
-        let file = link(&self.folder, path);
+        let file = link(self.folder, path);
         let measured = describe(&effect);
         let mut data = json!({ "file": file, "reason": rule.breaks_without, "measured": measured });
         if let Some(property) = effect.violated {

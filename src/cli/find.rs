@@ -1,4 +1,4 @@
-//! `find` and `check`: search for the shortest schedule that violates a property, and report what was proved.
+//! `find`: searches for the shortest schedule that violates a property, and reports what was proved.
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -11,11 +11,12 @@ use consensus_lab_engine::scenario::Diagnostic;
 use consensus_lab_engine::session::{self, Conclusion, Session, Verdict};
 use serde::Serialize;
 
+use super::counterexamples::EachRule;
 use super::files::{find_files, read_script, read_start_script};
 use super::output_file::OutputOption;
 use super::plugins::TrustOption;
 use super::report::{JSON_VERSION, label, to_json, total_json};
-use super::search_options::{SearchOptions, TuningOptions};
+use super::search_options::SearchOptions;
 use super::supervisor::{Stop, Supervisor};
 use super::system::shown;
 use super::{CallError, Context, Plugins, SEED, Status, args, explanation, lanes};
@@ -23,15 +24,21 @@ use super::{CallError, Context, Plugins, SEED, Status, args, explanation, lanes}
 /// The width at which the text of a report is wrapped.
 const COLUMNS: usize = 116;
 
-/// Search for the shortest schedule that violates a property, and print it as a scenario
+/// Search for the shortest run that fails, for example without a rule, and print it as a script
 ///
-/// Exits with 0 if one is found and with 1 if not. At the time limit, on Ctrl-C and on SIGTERM, prints what is known.
+/// Exits with 0 if one is found and with 1 if not; with --check, with 0 if every search ends as its script expects. At
+/// the time limit, on Ctrl-C and on SIGTERM, prints what is known.
 #[derive(clap::Args)]
 pub struct Find {
-    /// Start at the end of this scenario instead of at one of the protocol's start states
+    /// Start at the end of this script instead of at one of the protocol's start states. With --check: scripts, or
+    /// folders of .txt files
     #[arg(value_name = "FILE")]
-    pub script: Option<PathBuf>,
-    /// Print the result as a JSON object
+    pub paths: Vec<PathBuf>,
+    /// Run the search that each script's `check` line describes, and compare with its `expect shortest N` or `expect none`
+    #[arg(long = "check", requires = "paths", conflicts_with_all = SearchOptions::OF_QUERY)]
+    #[arg(conflicts_with_all = ["output", "seed", "is_trusted"])]
+    pub is_check: bool,
+    /// Print the result as a line of JSON; with --check one per file, then the total
     #[arg(long = "json")]
     pub is_json: bool,
     #[command(flatten)]
@@ -43,47 +50,30 @@ pub struct Find {
     pub(crate) trust: TrustOption,
     #[command(flatten)]
     options: SearchOptions,
-}
-
-/// Run the search in each script's `check` line, and compare with its `expect shortest N` or `expect none`
-///
-/// At the time limit, on Ctrl-C and on SIGTERM, prints what is known.
-#[derive(clap::Args)]
-pub struct Check {
-    /// Scenario files, or folders of .txt files
-    #[arg(required = true, value_name = "FILE")]
-    pub paths: Vec<PathBuf>,
-    /// Print JSON lines: one per file, then the total
-    #[arg(long = "json")]
-    is_json: bool,
-    /// Stop each search after this much real time, such as 30s
-    #[arg(long = "time-limit", value_name = "TIME", value_parser = args::duration_ms)]
-    time_limit_ms: Option<u64>,
     #[command(flatten)]
-    tuning: TuningOptions,
+    each_rule: EachRule,
 }
 
 impl Find {
     pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
-        find(cx, self, plugins, out)
-    }
-}
-
-impl Check {
-    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
-        check_all(cx, self, out)
+        match self.each_rule.with(&self.options) {
+            Some(counterexamples) => counterexamples.execute(cx, out),
+            None if self.is_check => check_all(cx, self, out),
+            None => find(cx, self, plugins, out),
+        }
     }
 }
 
 /// Runs the search and prints the result as a scenario or a JSON object.
 fn find(cx: &Context, find: &Find, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
     let mut config = find.options.config();
-    match &find.script {
-        Some(path) => config.script = read_start_script(cx, path)?,
-        None if config.protocol.is_empty() => {
+    match find.paths.as_slice() {
+        [path] => config.script = read_start_script(cx, path)?,
+        [] if config.protocol.is_empty() => {
             return Err(CallError::Usage("Expected --protocol NAME or a script.".to_owned()));
         }
-        None => {}
+        [] => {}
+        _ => return Err(CallError::Usage("A search starts at one script. Only --check takes several.".to_owned())),
     }
     let supervisor = Supervisor::new(find.options.time_limit_ms)?;
     let start = || Session::find(&cx.registry, &config, find.seed, find.options.time_limit_ms);
@@ -182,7 +172,7 @@ fn write_wrapped(out: &mut dyn Write, prefix: &str, text: &str) -> Result<(), Ca
 }
 
 /// Runs each script's search and compares the result with the script's expectation.
-fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status, CallError> {
+fn check_all(cx: &Context, check: &Find, out: &mut dyn Write) -> Result<Status, CallError> {
     let mut files = Vec::new();
     for path in &check.paths {
         find_files(path, &mut files)?;
@@ -194,10 +184,10 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status,
     let mut tally = Tally::default();
     // Signals are caught only after reading, so that Ctrl-C ends a wait for the standard input.
     let texts: Vec<_> = files.iter().map(|path| (path, read_script(path))).collect();
-    let supervisor = Supervisor::new(check.time_limit_ms)?;
+    let supervisor = Supervisor::new(check.options.time_limit_ms)?;
     for (path, text) in texts {
         let file = shown(path);
-        let checked = text.and_then(|text| check_one(cx, &text, &file, check.tuning.get(), &supervisor));
+        let checked = text.and_then(|text| check_one(cx, &text, &file, check.options.tuning.get(), &supervisor));
         let Checked { conclusion, outcome, report, stopped } = checked.unwrap_or_else(|diagnostic| {
             done = Status::Invalid;
             Checked::refused(&diagnostic)
@@ -264,7 +254,7 @@ fn check_one(
     Ok(Checked { conclusion, outcome: session.preset.outcome(), report: session.preset.report(), stopped })
 }
 
-/// The assumptions that a result depends on. Part of both commands' JSON.
+/// The assumptions that a result depends on. Part of the JSON with and without `--check`.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Basis<'r> {

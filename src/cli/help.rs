@@ -3,8 +3,7 @@
 use clap::Command;
 
 /// The commands that are listed apart, after the everyday ones.
-const RARELY_NEEDED: [&str; 10] =
-    ["lint", "linearizability", "trace", "check", "counterexamples", "mdbook", "sweep", "merge", "copy", "compress"];
+const RARELY_NEEDED: [&str; 6] = ["lint", "linearizability", "trace", "mdbook", "copy", "compress"];
 
 /// Lists the program's commands under two headings, each in the order of their declaration.
 pub(crate) fn with_grouped_commands(program: Command) -> Command {

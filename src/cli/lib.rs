@@ -15,7 +15,6 @@ mod go;
 mod help;
 mod linearizability;
 mod lint;
-mod merge;
 mod output_file;
 mod output_kind;
 mod plugins;
@@ -26,11 +25,9 @@ mod run;
 mod rust_starter;
 mod saved_run;
 mod search_options;
-mod shard;
 mod status;
 mod supervisor;
 mod swarm;
-mod sweep;
 mod table_layout;
 mod tables;
 mod test;
@@ -60,20 +57,21 @@ const NAME: &str = "consensus-lab";
 /// What a shell reports for a program that SIGPIPE has ended.
 const CLOSED_PIPE_STATUS: u8 = 141;
 
-/// Runs, checks and renders scenarios of the Consensus Lab.
+/// Shows a consensus protocol's nodes as tables over time, and finds the runs in which it fails.
 #[derive(Parser)]
 #[command(name = NAME, version = VERSION, propagate_version = true, args_override_self = true)]
-#[command(after_help = "To begin: `consensus-lab new` writes mine.js, and `consensus-lab test mine.js` tests it.\n\n\
+#[command(after_help = "To begin: `consensus-lab serve --open` shows a running cluster.\n\
+                        For a protocol of your own: `consensus-lab new` writes mine.js, and `consensus-lab test mine.js` tests it.\n\n\
                         Exit status: 0 all passed, 1 some failed, 2 wrong usage or an unreadable or invalid file.\n\
                         `find` exits with 0 if it finds a counterexample and with 1 if not.")]
 enum Command {
     // The help has this order, within each of its two lists.
-    /// Serve the lab page on 127.0.0.1 (only in the npm package: npx consensus-lab serve)
+    /// Show a cluster, a script, a lesson or your program's frames in the browser (only in the npm package)
     Serve {
         /// The port; 0 takes any free port [default: 8080, or the next free port]
         #[arg(long, value_name = "N")]
         port: Option<u16>,
-        /// A scenario, frames or a trace, which the page opens at its first failure and follows as it changes
+        /// A script, a lesson, frames or a trace, which the page opens at its first failure and follows as it changes
         file: Option<String>,
         /// The plug-in that it needs
         #[arg(long = "plugin", value_name = "FILE")]
@@ -85,22 +83,18 @@ enum Command {
         #[arg(long = "trust")]
         is_trusted: bool,
     },
+    Render(render::Render),
+    Run(run::Run),
     New(plugins::New),
     Test(test::Test),
-    Go(go::Go),
-    Run(run::Run),
     Find(find::Find),
     Swarm(swarm::Swarm),
+    Go(go::Go),
     Rules(rules::Rules),
     Lint(lint::Lint),
     Linearizability(linearizability::Linearizability),
     Trace(trace::Trace),
-    Check(find::Check),
-    Counterexamples(counterexamples::Counterexamples),
-    Render(render::Render),
     Mdbook(render::Book),
-    Sweep(sweep::Sweep),
-    Merge(merge::Merge),
     /// Copy the files that the labs of a built site load into that site (only in the npm package)
     Copy {
         /// The folder with the site's HTML pages
@@ -133,8 +127,8 @@ impl Command {
         | Self::Lint(lint::Lint { paths, .. })
         | Self::Linearizability(linearizability::Linearizability { paths, .. })
         | Self::Trace(trace::Trace { paths, .. })
-        | Self::Check(find::Check { paths, .. })
-        | Self::Merge(merge::Merge { paths, .. }) = self
+        | Self::Find(find::Find { paths, is_check: true, .. })
+        | Self::Swarm(swarm::Swarm { shards: paths, .. }) = self
         {
             *paths = wildcards::expand(paths)?;
         }
@@ -144,13 +138,13 @@ impl Command {
     /// The file that the `--output` of a search names.
     fn output_file(&self, plugin_files: &[PathBuf]) -> Result<Option<OutputFile>, CallError> {
         let (option, kind, inputs) = match self {
-            Self::Find(command) => (&command.output, OutputKind::Search, command.script.as_slice()),
-            Self::Swarm(command) => (&command.output, OutputKind::Runs, command.file.as_slice()),
-            Self::Sweep(command) => (&command.output, OutputKind::Runs, [].as_slice()),
-            Self::Merge(command) => (&command.output, OutputKind::Runs, command.paths.as_slice()),
+            Self::Find(command) => (&command.output, OutputKind::Search, command.paths.clone()),
+            Self::Swarm(command) => {
+                (&command.output, OutputKind::Runs, [command.file.as_slice(), &command.shards].concat())
+            }
             _ => return Ok(None),
         };
-        option.file().map(|path| OutputFile::claim(path, kind, &[inputs, plugin_files].concat())).transpose()
+        option.file().map(|path| OutputFile::claim(path, kind, &[&inputs, plugin_files].concat())).transpose()
     }
 
     fn execute(self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
@@ -163,13 +157,9 @@ impl Command {
             Self::Linearizability(command) => command.execute(out),
             Self::Trace(command) => command.execute(out),
             Self::Find(command) => command.execute(cx, plugins, out),
-            Self::Check(command) => command.execute(cx, out),
-            Self::Counterexamples(command) => command.execute(cx, out),
             Self::Render(command) => command.execute(cx, plugins, out),
             Self::Mdbook(command) => command.execute(cx, plugins, out),
             Self::Swarm(command) => command.execute(cx, plugins, out),
-            Self::Sweep(command) => command.execute(cx, out),
-            Self::Merge(command) => command.execute(out),
             Self::New(command) => command.execute(&cx.built_in, plugins, out),
             // The npm package's launcher handles these before this program starts.
             Self::Copy { site, folder } => Err(CallError::Usage(format!(
@@ -197,8 +187,8 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     let mut stdout = io::stdout().lock();
     // A document that is piped through `render --blocks` keeps every byte of its own text.
     let is_verbatim = matches!(command, Command::Render(_)) && !stdout.is_terminal();
-    // These can run for hours, so they stop when their reader does.
-    let is_long = matches!(command, Command::Swarm(_) | Command::Sweep(_));
+    // It can run for hours, so it stops when its reader does.
+    let is_long = matches!(command, Command::Swarm(_));
     let mut stdout: &mut dyn Write = if is_long { &mut stdout } else { &mut output::Finishing(stdout) };
     let out: &mut dyn Write = if is_verbatim { &mut stdout } else { &mut output::Escaping(stdout) };
     // These load their own plug-in, and report on that themselves.
@@ -209,9 +199,7 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     {
         output::print_error("Only the npm program has --trust. This one keeps the protocol in its sandbox.");
     }
-    if is_long
-        || matches!(command, Command::Test(_) | Command::Find(_) | Command::Check(_) | Command::Counterexamples(_))
-    {
+    if is_long || matches!(command, Command::Test(_) | Command::Find(_)) {
         plugins.expect_search();
     }
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|loaded| {

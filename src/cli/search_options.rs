@@ -1,4 +1,4 @@
-//! The options that `find` and `counterexamples` share.
+//! The options of `find` that say what to search, and for how long.
 
 use std::num::NonZeroUsize;
 
@@ -88,7 +88,6 @@ pub struct SearchOptions {
     pub tuning: TuningOptions,
 }
 
-/// The options that `check` has too.
 #[derive(clap::Args)]
 pub struct TuningOptions {
     /// The most threads. Only a long random search of a plug-in has a result that depends on them [default: one per CPU]
@@ -107,6 +106,30 @@ impl TuningOptions {
 }
 
 impl SearchOptions {
+    /// The ids of the options that [`config`](Self::config) reads.
+    pub const OF_QUERY: [&str; 20] = [
+        "protocol",
+        "transport",
+        "off",
+        "on",
+        "property",
+        "from",
+        "reach",
+        "request",
+        "timers",
+        "crashes",
+        "restarts",
+        "requests",
+        "duplicates",
+        "links",
+        "steps",
+        "states",
+        "memory",
+        "moves",
+        "events",
+        "window",
+    ];
+
     pub fn config(&self) -> Query {
         let budgets = [
             (Budget::Timers, self.timers),

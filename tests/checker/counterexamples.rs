@@ -1,4 +1,4 @@
-//! Checks the tables in docs/counterexamples, which `consensus-lab counterexamples` writes: each default rule has a
+//! Checks the tables in docs/counterexamples, which `find --each-rule` writes: each default rule has a
 //! row, each counterexample replays and is fixed by its rule, and the quick searches are repeated.
 
 use std::fs;
@@ -114,7 +114,7 @@ fn each_scenario_fails_as_its_row_says() {
 #[ignore = "slow: searches"]
 fn quick_counterexamples_are_found_and_proved_again() {
     let mut stale = Vec::new();
-    // A plug-in's rows need the limits of the command `counterexamples`. The command line's tests repeat one for Paxos.
+    // A plug-in's rows need the limits of `find --each-rule`. The command line's tests repeat one for Paxos.
     for (module, rows) in tables().into_iter().filter(|(module, _)| crate::built_in::keys().contains(&module.protocol))
     {
         for Row { rule, found, .. } in rows.iter().step_by(if is_full_tier() { 1 } else { QUICK_ROWS_APART }) {

@@ -141,8 +141,10 @@ fn a_bad_file_does_not_stop_a_folder() {
     assert_eq!((lines[3]["passed"].as_u64(), lines[3]["failed"].as_u64()), (Some(1), Some(2)));
     let report = fs::read_to_string(report).expect("the report was written");
     assert_eq!((report.matches("<testcase ").count(), report.matches("<error ").count()), (3, 2), "{report}");
-    for (command, total) in [("lint", "in 3 files\n"), ("check", "3 failed\n"), ("linearizability", "3 not judged\n")] {
-        let printed = out(&call(&[command, &path]));
+    for (command, total) in
+        [("lint", "in 3 files\n"), ("find --check", "3 failed\n"), ("linearizability", "3 not judged\n")]
+    {
+        let printed = out(&call(&Vec::from_iter(command.split(' ').chain([&*path]))));
         assert!(
             printed.contains("2.txt: Line 2, column 9: This is not valid UTF-8") && printed.ends_with(total),
             "{printed}"
@@ -151,9 +153,9 @@ fn a_bad_file_does_not_stop_a_folder() {
 }
 
 #[test]
-fn a_sweep_accepts_the_largest_seed_and_rejects_an_empty_range() {
-    let sweep = ["sweep", "--protocol", "watercraft", "--transport", "direct", "--faults", "link-cut"];
+fn swarm_accepts_the_largest_seed_and_rejects_an_empty_range() {
+    let sweep = ["swarm", "--protocol", "watercraft", "--transport", "direct", "--faults", "link-cut"];
     let output = call(&[&sweep[..], &["--seed", &u64::MAX.to_string()]].concat());
-    assert!(out(&output).ends_with("\n1 passed, 0 failed\n"), "{}", out(&output));
+    assert!(out(&output).ends_with("\n# 1 passed, 0 failed\n"), "{}", out(&output));
     assert_eq!(call(&[&sweep[..], &["--seeds", "0"]].concat()).status.code(), Some(2));
 }

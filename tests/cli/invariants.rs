@@ -133,13 +133,13 @@ const PREPARE: &str = "Prepare(ctx, s, { ballot }, from) {";
 
 #[test]
 #[ignore = "slow: plays many runs"]
-fn a_paxos_that_throws_or_never_answers_fails_sweep_and_swarm() {
+fn a_paxos_that_throws_or_never_answers_fails_with_fixed_and_random_faults() {
     for (test, body, message) in [("throws", "throw new Error('boom');", "boom"), ("mute", "return;", "")] {
-        for command in ["sweep", "swarm"] {
-            let args = [command, "--protocol", "copy", "--transport", "direct", "--seeds", "1"];
+        for faults in ["--faults=fixed", "--faults=mixed"] {
+            let args = ["swarm", faults, "--protocol", "copy", "--transport", "direct", "--seeds", "1"];
             let output = with_copy(test, "paxos", (PREPARE, &format!("{PREPARE} {body}")), &args, "");
             let text = out(&output) + &errors(&output);
-            assert!(!output.status.success() && text.contains(message), "{command} {test}: {text}");
+            assert!(!output.status.success() && text.contains(message), "{faults} {test}: {text}");
         }
     }
 }
@@ -149,8 +149,8 @@ fn runs_without_an_answered_request_are_counted_and_fail_as_a_whole() {
     let code = "export default { name: 'idle', init: () => ({}), requests: { poke() {} },
         invariants: { fine: () => true }, workload: { mayBlock: ['poke'] } };";
     let file = folder("idle", &[("idle.js", code)]).join("idle.js");
-    for command in ["sweep", "swarm"] {
-        let args = [command, "--protocol", "idle", "--transport", "direct", "--seeds", "2", "--plugin"];
+    for faults in ["--faults=fixed", "--faults=mixed"] {
+        let args = ["swarm", faults, "--protocol", "idle", "--transport", "direct", "--seeds", "2", "--plugin"];
         let output = call(&[&args[..], &[&file.to_string_lossy()]].concat());
         let text = out(&output) + &errors(&output);
         assert!(text.contains("no request was answered") && text.contains(" was not tested"), "{text}");
@@ -159,12 +159,12 @@ fn runs_without_an_answered_request_are_counted_and_fail_as_a_whole() {
 }
 
 #[test]
-fn a_sweep_refuses_a_workload_with_a_request_that_it_cannot_read() {
+fn swarm_refuses_a_workload_with_a_request_that_it_cannot_read() {
     let code = "export default { name: 'typo', init: () => ({}), invariants: { fine: () => true },
         requests: { 'put {value}': (ctx, s, blanks, request) => ctx.reply(request) },
         workload: { actions: [[1, 'put at {node}'], [1, 'put 1 at {node}']] } };";
     let file = folder("typo", &[("typo.js", code)]).join("typo.js");
-    let args = ["sweep", "--protocol=typo", "--transport=direct", "--faults=loss", "--seeds=8", "--json", "--plugin"];
+    let args = ["swarm", "--protocol=typo", "--transport=direct", "--faults=loss", "--seeds=8", "--json", "--plugin"];
     let output = call(&[&args[..], &[&file.to_string_lossy()]].concat());
     let text = errors(&output);
     assert!(text.contains("cannot play “put at {node}”. Expected “put {value}”"), "{text}");
@@ -172,7 +172,7 @@ fn a_sweep_refuses_a_workload_with_a_request_that_it_cannot_read() {
 }
 
 #[test]
-fn a_sweep_cuts_links_during_a_request() {
+fn a_fixed_profile_cuts_links_during_a_request() {
     let module = MODULES.iter().find(|module| module.key == "raft").unwrap();
     for fault in [NetworkFault::LinkCut, NetworkFault::AllCut] {
         for seed in 0..5 {
@@ -188,8 +188,8 @@ fn a_sweep_cuts_links_during_a_request() {
 
 #[test]
 #[ignore = "slow: plays many runs"]
-fn rules_sweep_and_swarm_cover_every_protocol() {
-    let sweep = ["sweep", "--transport", "direct", "--faults", "loss", "--seeds", "1"];
+fn rules_and_swarm_cover_every_protocol() {
+    let sweep = ["swarm", "--transport", "direct", "--faults", "loss", "--seeds", "1"];
     for args in [&["rules"][..], &sweep, &["swarm", "--transport", "direct", "--seeds", "1"]] {
         let text = out(&call(args));
         for name in ["raft", "watercraft", "itchain", "pocket", "paxos", "2pc", "vr"] {

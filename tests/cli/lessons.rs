@@ -47,9 +47,13 @@ fn the_handbooks_lesson_passes_as_people_save_it() {
 #[test]
 fn a_false_claim_answer_or_solution_fails_at_its_line() {
     let claim = "term Michel Aïcha is 1";
-    for false_one in
-        ["role Tom is leader", "earlier Tom crashes", "never role Michel is candidate", "later term Tom is 9", "end term Tom is 0"]
-    {
+    for false_one in [
+        "role Tom is leader",
+        "earlier Tom crashes",
+        "never role Michel is candidate",
+        "later term Tom is 9",
+        "end term Tom is 0",
+    ] {
         let (status, report) = run_with(claim, false_one);
         let expected = format!("{}: The claim “{false_one}” is false.", line_of(claim));
         assert!(status == Some(1) && report.contains(&expected), "{report}");

@@ -266,19 +266,15 @@ fn a_usage_error_is_distinguished_from_a_failure() {
 fn the_last_of_two_competing_options_wins() {
     assert!(out(&call_with(&["run", "--seed", "3", "--seed=7", "-"], GOOD)).contains(", seed 7)"));
     assert_eq!(figure("--frames 3,5 --at 7", GOOD), figure("--at 7", GOOD));
-    let sweep = |seeds: &str| {
-        let args = format!("sweep --json --protocol watercraft --transport direct --faults loss {seeds}");
-        out(&call(&args.split(' ').collect::<Vec<_>>()))
-    };
-    assert!(sweep("--seeds 9 --seed 4").contains("seeds 4 to 4"));
-    assert!(sweep("--seed 4 --seeds 1").contains("seeds 0 to 0"));
 }
 
 #[test]
 fn help_version_and_rules_are_printed() {
     let help = out(&call(&["--help"]));
-    let commands =
-        "run rules lint linearizability trace find check counterexamples render mdbook swarm sweep merge serve";
+    let commands = "serve render run new test find swarm go rules lint linearizability trace mdbook copy compress";
+    let listed =
+        help.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next()).filter(|it| !it.starts_with('-'));
+    assert_eq!(Vec::from_iter(listed).join(" "), commands);
     for command in commands.split(' ') {
         assert!(help.contains(&format!("\n  {command} ")), "{help}");
         let output = call(&[command, "--help"]);
@@ -323,13 +319,13 @@ fn a_script_says_what_a_search_finds() {
     let wrong = script("-vote_once", "property election_safety timers 2\nexpect none");
     let none = script("", "timers 1\nexpect none");
     let folder = folder("check", &[("1.txt", &right), ("2.txt", &wrong), ("3.txt", &none)]);
-    let output = call(&["check", &folder.to_string_lossy()]);
+    let output = call(&["find", "--check", &folder.to_string_lossy()]);
     let text = out(&output);
     assert_eq!(output.status.code(), Some(1), "{text}");
     assert!(text.contains("2.txt: expected none: election_safety is violated after 6 steps"), "{text}");
     assert!(text.ends_with("\n2 passed, 1 failed\n"), "{text}");
     fs::write(folder.join("2.txt"), script("", "timer 2")).expect("the file can be written");
-    let output = call(&["check", "--json", &folder.to_string_lossy()]);
+    let output = call(&["find", "--check", "--json", &folder.to_string_lossy()]);
     assert_eq!(output.status.code(), Some(2), "a script has an error");
     assert!(out(&output).contains("Did you mean “timers”?"), "{}", out(&output));
 }
@@ -359,8 +355,11 @@ fn counterexamples_measures_a_rule_without_one_and_keeps_other_rows() {
     let path = folder.to_string_lossy();
     let limits = ["--states", "0", "--moves", "0", "--events", "0"];
     let output = call(
-        &[&["counterexamples", "--protocol", "raft", "--only", "batching", "--scenarios", &path, &path], &limits[..]]
-            .concat(),
+        &[
+            &["find", "--protocol", "raft", "--only", "batching", "--scenarios", &path, "--each-rule", &path],
+            &limits[..],
+        ]
+        .concat(),
     );
     assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
     let table = fs::read_to_string(folder.join("raft.md")).expect("the table is written");
@@ -382,7 +381,7 @@ fn counterexamples_tries_more_seeds_and_keeps_a_shorter_one_while_it_fails() {
         fs::create_dir_all(folder.join("watercraft")).expect("the folder is created");
         fs::write(folder.join("watercraft/merge_registers.txt"), script).expect("the script is written");
         let command =
-            format!("counterexamples --protocol watercraft --only merge_registers --states 0 --moves 0 {limits}");
+            format!("find --protocol watercraft --only merge_registers --states 0 --moves 0 {limits} --each-rule");
         let output = call(&[command.split(' ').collect(), vec![&*folder.to_string_lossy()]].concat());
         assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
         fs::read_to_string(folder.join("watercraft.md")).expect("the table is written")
@@ -607,23 +606,32 @@ fn an_mdbook_is_returned_with_its_figures() {
     assert_eq!(call(&["mdbook", "supports", "epub"]).status.code(), Some(1));
 }
 
-/// Merged shards give the same report as the whole sweep, and an incomplete set is rejected.
+/// Merged shards give the same report as the whole search, and an incomplete set is rejected.
 #[test]
-fn the_shards_of_a_sweep_merge_into_one_report() {
-    let sweep = ["sweep", "--json", "--protocol", "watercraft", "--transport", "direct", "--faults", "loss"];
+fn shards_merge_into_one_report() {
+    let sweep = ["swarm", "--json", "--protocol", "watercraft", "--transport", "direct", "--faults", "loss"];
     let print = |rest: &[&str]| out(&call(&[&sweep[..], rest].concat()));
-    let whole = print(&["--seeds", "3"]);
+    let whole = print(&["--seeds", "3", "--every-run"]);
     let part = |shard: &str| print(&["--seeds", "3", "--shard", shard]);
     let (one, two, other) = (part("1/2"), part("2/2"), print(&["--seeds", "2", "--shard", "2/2"]));
     let cut_off = &two[..two.len() / 2];
     let newer = two.replace("\"program\":\"", "\"program\":\"x");
     let older = two.replace("\"version\":2", "\"version\":1");
-    let texts = [("1", &*one), ("2", &two), ("other", &other), ("cut", cut_off), ("newer", &newer), ("older", &older)];
+    let plain = print(&["--seeds", "1"]);
+    let texts = [
+        ("1", &*one),
+        ("2", &two),
+        ("plain", &plain),
+        ("other", &other),
+        ("cut", cut_off),
+        ("newer", &newer),
+        ("older", &older),
+    ];
     let folder = folder("merge", &texts);
     let merge = |names: &[&str]| {
         let paths: Vec<String> = names.iter().map(|name| folder.join(name).to_string_lossy().into_owned()).collect();
         let paths: Vec<&str> = paths.iter().map(String::as_str).collect();
-        call(&[&["merge", "--json"], &paths[..]].concat())
+        call(&[&["swarm", "--json", "--every-run", "--merge"], &paths[..]].concat())
     };
     let merged = merge(&["2", "1"]);
     assert_eq!((out(&merged), merged.status.code()), (whole, Some(0)), "{}", errors(&merged));
@@ -633,12 +641,45 @@ fn the_shards_of_a_sweep_merge_into_one_report() {
         (&["1", "cut"], "cut is truncated: it has no total line. Run this shard again."),
         (&["1", "newer"], "come from different builds of this program"),
         (&["1", "older"], "older comes from another version of this program"),
-        (&["1", "other"], "are shards of different sweeps"),
-        (&[], "required arguments were not provided"),
+        (&["plain"], "plain is no shard"),
+        (&["1", "other"], "are shards of different searches"),
+        (&[], "a value is required"),
     ] {
         let refused = merge(names);
         assert!(errors(&refused).contains(expected), "{names:?}: {}", errors(&refused));
         assert_eq!((refused.status.code(), out(&refused)), (Some(2), String::new()));
+    }
+}
+
+#[test]
+fn the_shards_of_random_runs_merge_with_their_failures() {
+    let swarm = "swarm --protocol raft --transport direct --rules=-candidate --seeds 3 --no-shrink";
+    let root = folder("random-shards", &[]);
+    for number in 1..=2 {
+        let output = call_in(&root, &format!("{swarm} --json --shard {number}/2"));
+        fs::write(root.join(format!("{number}.json")), output.stdout).unwrap();
+    }
+    for format in ["", " --json", " --json --every-run"] {
+        let whole = call_in(&root, &format!("{swarm}{format}"));
+        assert_eq!(whole.status.code(), Some(1), "{}", errors(&whole));
+        assert_eq!(call_in(&root, &format!("swarm{format} --merge 2.json 1.json")), whole);
+    }
+}
+
+#[test]
+fn options_that_a_search_would_ignore_are_refused() {
+    let root = folder("ignored-options", &[("a.txt", GOOD)]);
+    for (args, message) in [
+        ("find a.txt a.txt", "Only --check takes several"),
+        ("find --check", "required arguments"),
+        ("find --check a.txt --timers 2", "cannot be used with"),
+        ("find --protocol raft --only no_op", "--each-rule"),
+        ("find --each-rule out --json", "cannot be used with"),
+        ("swarm --faults loss --rules=-no_op", "takes no --rules"),
+        ("swarm --seeds 3 --merge a.txt", "cannot be used with"),
+    ] {
+        let output = call_in(&root, args);
+        assert!(output.status.code() == Some(2) && errors(&output).contains(message), "{args}: {}", errors(&output));
     }
 }
 

@@ -33,7 +33,7 @@ pub fn assert_says(result: &Value, text: &str) {
 fn a_protocol_whose_proof_never_succeeds_does_not_pass() {
     let aborting = copy_of("2pc", &[("  s.status = outcome;", "  outcome = s.status = 'aborted';")]);
     for (name, code) in [("sour", &code("sour")), ("copy", &aborting)] {
-        for command in ["sweep --seeds 2", "swarm --seeds 3"] {
+        for command in ["swarm --faults fixed --seeds 2", "swarm --seeds 3"] {
             let total = result(name, code, command, 1);
             assert_eq!((&total["passed"], &total["undecided"]), (&json!(0), &json!(0)), "{total}");
         }
@@ -66,7 +66,7 @@ fn a_warning_excuses_only_what_it_prevents() {
     assert!(lost.contains("latency=791ms") && lost.contains("It does not show"), "{lost}");
 
     let warned = |more: &str| code("variant").replace("init:", &format!("warnings: () => ['Slow.'], {more} init:"));
-    let sweep = "sweep --faults recovery --seed 4";
+    let sweep = "swarm --no-shrink --faults recovery --seed 4";
     assert_eq!(result("variant", &warned(""), sweep, 0)["passed"], 1);
     let violating = warned("invariants: { empty: (all) => all.every((s) => !s.value) },");
     assert_eq!(result("variant", &violating, sweep, 1)["failed"], 1);
@@ -81,7 +81,7 @@ fn linearizability_is_not_cleared_without_a_judged_read() {
         assert_says(&found, why);
         assert_says(&result("relay", &code, "swarm --seeds 3", 1), why);
         let script = "protocol relay\nnodes a b c\nrun 1s\nask write 1\nask read\ncheck requests 2\nexpect none\n";
-        let checked = assert_status(&with_plugin("unjudged", &code, &["check", "-"], script), 1);
+        let checked = assert_status(&with_plugin("unjudged", &code, &["find", "--check", "-"], script), 1);
         assert!(checked.contains(why) && checked.contains("0 passed, 0 failed, 1 undecided"), "{checked}");
     }
 }
@@ -119,18 +119,21 @@ fn no_jitter_lets_a_message_overtake_if_delays_are_excluded() {
 
 #[test]
 fn a_variant_may_allow_what_the_workload_excludes() {
-    assert_eq!(result("variant", &code("variant"), "sweep --faults recovery --seed 4", 0)["passed"], 1);
+    assert_eq!(result("variant", &code("variant"), "swarm --no-shrink --faults recovery --seed 4", 0)["passed"], 1);
 }
 
 #[test]
 fn merge_counts_undecided_runs_apart() {
     // On a slow network this one always aborts.
     let hasty = copy_of("2pc", &[("STRETCH_MAX = 8", "STRETCH_MAX = 1")]);
-    let sweep = "sweep --protocol copy --transport direct --faults latency --seeds 12 --json";
+    let sweep = "swarm --protocol copy --transport direct --faults latency --seeds 12 --json --every-run";
     let printed = assert_status(&with_plugin("hasty", hasty, &words(sweep), ""), 0);
     assert!(printed.contains(r#""outcome":"undecided","reason":"noProgress","remedy":"#), "{printed}");
     let file = folder("undecided-shard", &[("1.json", &printed)]).join("1.json");
-    assert_eq!(assert_status(&call(&["merge", "--json", &file.to_string_lossy()]), 0), printed);
+    assert_eq!(
+        assert_status(&call(&["swarm", "--json", "--every-run", "--merge", &file.to_string_lossy()]), 0),
+        printed
+    );
 }
 
 #[test]
@@ -166,7 +169,7 @@ fn a_search_in_which_an_invariant_gives_up_proves_nothing() {
 fn progress_is_expected_at_every_declared_size_that_the_proof_allows() {
     let stuck =
         code("variant").replace("[3, 3]", "[2, 3]").replace("s.value = value", "s.value = ctx.peers[1] && value");
-    for sweep in ["sweep --seeds 6 --faults recovery", "sweep --seeds 6 --faults loss"] {
+    for sweep in ["swarm --no-shrink --seeds 6 --faults recovery", "swarm --seeds 6 --faults loss"] {
         assert_ne!(result("variant", &stuck, sweep, 1)["failed"], 0);
         assert_eq!(result("variant", &stuck.replace("down:", "nodesMin: 3, down:"), sweep, 0)["failed"], 0);
     }
@@ -207,7 +210,7 @@ fn a_request_that_is_left_waiting_or_wrongly_refused_is_a_violation() {
 fn a_variant_that_never_succeeds_does_not_hide_behind_the_others() {
     let aborting = copy_of("2pc", &[("  coordinate(ctx, s, 'acks', 'PreCommit');", "")]);
     let warned = aborting.replace("waitMs <= allMs", "params.phases === 3");
-    for command in ["sweep --faults recovery --seeds 30", "swarm --faults recovery --seeds 30"] {
+    for command in ["swarm --no-shrink --faults recovery --seeds 30", "swarm --faults recovery --seeds 30"] {
         assert_ne!(result("copy", &aborting, command, 1)["failed"], 0);
         assert_says(&result("copy", &warned, command, 1)["untested"], "Variant 1 of copy");
         result("copy", &copy_of("2pc", &[]), command, 0);

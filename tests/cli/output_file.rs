@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use super::{GOOD, call_in, errors, folder, out};
 
-const SWEEP: &str = "sweep --json --protocol watercraft --transport direct --faults latency --seeds 1";
+const SWEEP: &str = "swarm --json --protocol watercraft --transport direct --faults latency --seeds 1 --shard 1/1";
 const FAILING_SWARM: &str = "swarm --protocol raft --transport direct --rules=-candidate --seed 0 --no-shrink";
 
 /// A folder without the files of an earlier test run.
@@ -17,15 +17,17 @@ fn fresh(test: &str, files: &[(&str, &str)]) -> PathBuf {
 #[test]
 fn the_file_gets_what_would_be_printed() {
     let root = fresh("output", &[("find", "")]);
-    for (args, status) in
-        [("find --protocol raft --off vote_once", 0), (FAILING_SWARM, 1), (SWEEP, 0), ("merge sweep", 0)]
-    {
-        let file = args.split(' ').next().unwrap();
+    for (file, args, status) in [
+        ("find", "find --protocol raft --off vote_once", 0),
+        ("swarm", FAILING_SWARM, 1),
+        ("sweep", SWEEP, 0),
+        ("merge", "swarm --merge sweep", 0),
+    ] {
         let output = call_in(&root, &format!("{args} --output {file}"));
         assert_eq!((output.status.code(), &*out(&output)), (Some(status), ""), "{args}: {}", errors(&output));
         assert_eq!(fs::read_to_string(root.join(file)).unwrap(), out(&call_in(&root, args)));
     }
-    assert_eq!(call_in(&root, "merge sweep --output -"), call_in(&root, "merge sweep"));
+    assert_eq!(call_in(&root, "swarm --merge sweep --output -"), call_in(&root, "swarm --merge sweep"));
 }
 
 #[test]
@@ -55,8 +57,8 @@ fn an_input_is_never_overwritten() {
     for (args, file) in [
         ("find a.txt --output", "a.txt"),
         ("swarm a.txt --output", "a.txt"),
-        ("merge *.txt --output", "a.txt"),
-        ("sweep --plugin mine.js --protocol mine --seeds 1 --output", "mine.js"),
+        ("swarm --merge *.txt --output", "a.txt"),
+        ("swarm --faults fixed --plugin mine.js --protocol mine --seeds 1 --output", "mine.js"),
         ("run . --junit", "a.txt"),
         ("run a.txt --itf", "a.txt"),
     ] {
@@ -152,7 +154,7 @@ fn a_saved_failure_gets_a_free_name() {
 #[test]
 fn a_handwritten_page_is_not_taken_for_the_table_of_counterexamples() {
     let root = fresh("output-table", &[("raft.md", "# My notes on Raft\n")]);
-    let output = call_in(&root, "counterexamples --protocol raft .");
+    let output = call_in(&root, "find --protocol raft --each-rule .");
     assert_eq!(output.status.code(), Some(2), "{}", errors(&output));
     assert_eq!(fs::read_to_string(root.join("raft.md")).unwrap(), "# My notes on Raft\n");
 }

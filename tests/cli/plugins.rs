@@ -120,7 +120,17 @@ fn a_misspelled_protocol_gets_a_suggestion() {
 #[ignore = "slow: plays many runs"]
 fn paxos_survives_random_faults() {
     assert_passes(&call(&["swarm", "--protocol", "paxos", "--transport", "direct", "--seeds", "3"]));
-    assert_passes(&call(&["sweep", "--protocol", "paxos", "--transport", "direct", "--seeds", "1"]));
+    assert_passes(&call(&[
+        "swarm",
+        "--faults",
+        "fixed",
+        "--protocol",
+        "paxos",
+        "--transport",
+        "direct",
+        "--seeds",
+        "1",
+    ]));
 }
 
 #[test]
@@ -164,7 +174,7 @@ fn no_file_passes_in_which_the_plugin_throws() {
 #[test]
 fn a_search_finds_the_way_to_an_exception() {
     let script = "protocol toy\nnodes a b\nrun 1s\ncheck requests 1\n";
-    let output = with_plugin("search", toy("", "throw new Error('no')", ""), &["check", "-"], script);
+    let output = with_plugin("search", toy("", "throw new Error('no')", ""), &["find", "--check", "-"], script);
     assert_fails_with(&output, "line 5: Error: no");
     assert!(out(&output).contains("plugin_runs"), "{}", out(&output));
 }
@@ -255,7 +265,7 @@ fn a_state_in_memory_is_restored_by_replay() {
         starts: { start: { requests: ['poke', 'poke', 'poke'] } }";
     let code = toy("", "s.seen ??= new Set(); s.seen.add(s.seen.size)", fields);
     let script = "protocol toy\nnodes a b c\nrun 1s\ncheck requests 1 duplicates 2\nexpect shortest 6\n";
-    assert_passes(&with_plugin("replay", code, &["check", "-"], script));
+    assert_passes(&with_plugin("replay", code, &["find", "--check", "-"], script));
 }
 
 /// A wasm plug-in that gives `description` as its first answer and `answer` as every other, after running `code`.

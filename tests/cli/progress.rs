@@ -36,17 +36,17 @@ fn all_searches_agree() {
             (test.to_owned(), fails),
             (format!("find {own} --threads 1 {limits}"), !fails),
             (format!("swarm {own} --threads 1 --no-shrink --seeds {seeds}"), fails),
-            (format!("sweep {own} --seeds {seeds}"), fails),
+            (format!("swarm --faults fixed {own} --seeds {seeds}"), fails),
         ] {
             let output = call_in(&root, &command);
             assert_ends(&output, status.into(), row["says"].as_str().as_slice());
         }
         assert_eq!(root.join("mine.failures").exists(), fails);
-        // Time stands still in `check`, so it gets the rows that an invariant decides.
+        // Time stands still in `find --check`, so it gets the rows that an invariant decides.
         if let Some(lines) = row["check"].as_str() {
             let script = format!("protocol {name}\nnodes a b c\nspacing 0ms\nrun 0ms\n{lines}\n");
             fs::write(root.join("check.txt"), script).unwrap();
-            let output = call_in(&root, "check --plugin mine.js --threads 1 --json check.txt");
+            let output = call_in(&root, "find --check --plugin mine.js --threads 1 --json check.txt");
             assert_ends(&output, fails.into(), &[&format!(r#""outcome":{}"#, row["verdict"])]);
         }
     }
@@ -102,7 +102,7 @@ fn a_retry_timer_that_is_never_set_is_shown() {
 #[test]
 fn a_warning_that_excuses_every_stall_is_no_pass() {
     let root = project("excused", &code("everyone"), None);
-    for command in ["swarm", "sweep"] {
+    for command in ["swarm", "swarm --faults fixed"] {
         let command = format!("{command} --plugin mine.js --protocol everyone --transport direct --seeds 4");
         assert_ends(&call_in(&root, &command), 1, &["excused each stall"]);
     }

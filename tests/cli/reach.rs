@@ -16,7 +16,7 @@ const NO_PROOF: (&str, &str) = ("proof: { request: 'status at {node}' },", "");
 
 const FIND: &str = "find --threads 1 --moves 0 --events 100";
 const SWARM: &str = "swarm --threads 1 --seeds 2 --no-shrink";
-const SWEEP: &str = "sweep --faults loss --seeds 12";
+const SWEEP: &str = "swarm --faults loss --seeds 12";
 
 #[track_caller]
 fn edited(code: &str, edits: &[(&str, &str)]) -> String {
@@ -47,7 +47,7 @@ fn assert_undecided(name: &str, code: &str, why: &str) {
     let found = result(name, code, FIND, 1);
     assert_eq!(found["outcome"], "undecided", "{found}");
     assert_says(&found, why);
-    for command in [SWARM, "sweep --seeds 1"] {
+    for command in [SWARM, "swarm --faults fixed --seeds 1"] {
         let total = result(name, code, command, 1);
         assert_eq!((&total["passed"], &total["failed"]), (&json!(0), &json!(0)), "{total}");
         assert_says(&total["untested"], why);
@@ -123,7 +123,7 @@ fn an_exclusive_value_is_the_one_that_the_check_compares_as_it_runs() {
         "{ switch (states[index].role) { case TOP: return true; } }",
     ] {
         let code = starter(&[(LEADS, ""), top, (read, check)]);
-        assert_says(&result("mine", &code, "sweep --seeds 1", 1)["untested"], "role is “boss”");
+        assert_says(&result("mine", &code, "swarm --faults fixed --seeds 1", 1)["untested"], "role is “boss”");
     }
 }
 
@@ -150,14 +150,18 @@ fn a_condition_is_due_only_with_its_property() {
 fn an_invalid_condition_is_an_error() {
     for (condition, why) in [("leads: true", "sometimes must be like"), ("leads: () => 1", "must return true or false")]
     {
-        let output =
-            with_plugin("condition", starter(&[(LEADS, condition)]), &words("sweep --protocol mine --seeds 1"), "");
+        let output = with_plugin(
+            "condition",
+            starter(&[(LEADS, condition)]),
+            &words("swarm --faults fixed --protocol mine --seeds 1"),
+            "",
+        );
         assert!(assert_status(&output, 2).contains(why));
     }
 }
 
 #[test]
-fn a_size_that_never_works_is_named_by_find_sweep_and_merge() {
+fn a_size_that_never_works_is_named_by_find_and_swarm() {
     let code = starter(&[("< ctx.majority", "< ctx.majority || ctx.nodes.length === 4")]);
     let why = "no run with a cluster of 4 reached a state in which some node leads";
     let found = result("mine", &code, FIND, 1);
@@ -165,15 +169,17 @@ fn a_size_that_never_works_is_named_by_find_sweep_and_merge() {
     assert_says(&found, why);
 
     let sweep = |shard: &str, status| {
-        let args = format!("sweep --protocol mine --transport direct --seeds 9 --json --shard {shard}");
-        assert_status(&with_plugin("size-shards", &code, &words(&args), ""), status)
+        let args = format!("swarm --faults fixed --protocol mine --transport direct --seeds 9 --json --shard {shard}");
+        let output = with_plugin("size-shards", &code, &words(&args), "");
+        assert_status(&output, status);
+        super::out(&output)
     };
     let whole = sweep("1/1", 1);
     assert!(whole.contains(why), "{whole}");
     let root = folder("size-merge", &[("all", &whole), ("1", &sweep("1/2", 0)), ("2", &sweep("2/2", 0))]);
     let [all, first, second] = ["all", "1", "2"].map(|name| root.join(name).to_string_lossy().into_owned());
-    assert_eq!(assert_status(&call(&["merge", "--json", &first, &second]), 1), whole);
-    assert_eq!(assert_status(&call(&["merge", "--json", &all]), 1), whole);
+    assert_eq!(assert_status(&call(&["swarm", "--json", "--every-run", "--merge", &first, &second]), 1), whole);
+    assert_eq!(assert_status(&call(&["swarm", "--json", "--every-run", "--merge", &all]), 1), whole);
 }
 
 #[test]
@@ -214,7 +220,7 @@ fn control_runs_alone_do_not_make_a_pass() {
         ("request, s.role)", "request, s.role, ctx.now < 5000 ? 'done' : 'failed')"),
         ("members:", "timing: { clock: true }, members:"),
     ]);
-    assert_says(&result("mine", &code, "sweep --faults loss --seeds 30", 1)["untested"], "despite the faults");
+    assert_says(&result("mine", &code, "swarm --faults loss --seeds 30", 1)["untested"], "despite the faults");
 }
 
 /// None of these makes the nodes disagree.
@@ -239,11 +245,11 @@ fn mutants_that_only_stop_progress_or_answer_wrongly_are_caught() {
             SWEEP,
             "property linearizable",
         ),
-        (&paxos, ("request, s.chosen)", "request, value)"), "sweep --faults loss --seed 0", "property agreement"),
+        (&paxos, ("request, s.chosen)", "request, value)"), "swarm --faults loss --seed 0", "property agreement"),
         (
             &paxos,
             ("s.round.request, value)", "s.round.request, value, 'failed')"),
-            "sweep --faults loss --seed 0",
+            "swarm --faults loss --seed 0",
             "property validity",
         ),
         (&commit, ("? ctx.nodes.length :", "? ctx.nodes.length | 1 :"), SWEEP, "with no fault at all"),
@@ -256,7 +262,7 @@ fn mutants_that_only_stop_progress_or_answer_wrongly_are_caught() {
         (
             &commit,
             ("s.status !== 'working') return", "s.status !== 'idle') return"),
-            "sweep --faults loss --seed 0",
+            "swarm --faults loss --seed 0",
             "property validity",
         ),
     ] {

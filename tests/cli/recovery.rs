@@ -36,10 +36,10 @@ fn assert_holds(lines: &str) {
     assert_status(&call_with(&["run", "-"], &format!("{}\nverdict holds\n", lines.replace("; ", "\n"))), 0);
 }
 
-/// The sweep of an edited plug-in fails with this text, and `run` replays its first failure.
+/// The recovery test of an edited plug-in fails with this text, and `run` replays its first failure.
 #[track_caller]
 fn assert_finds(test: &str, code: &str, seeds: &str, text: &str) {
-    let args = format!("sweep --protocol copy --transport direct --faults recovery --json {seeds}");
+    let args = format!("swarm --no-shrink --protocol copy --transport direct --faults recovery --json {seeds}");
     let printed = assert_status(&with_plugin(test, code, &words(&args), ""), 1);
     let line = printed.lines().find(|line| line.contains(text)).unwrap_or_else(|| panic!("no “{text}”: {printed}"));
     let trial: serde_json::Value = serde_json::from_str(line).expect("each line is JSON");
@@ -51,11 +51,11 @@ fn assert_finds(test: &str, code: &str, seeds: &str, text: &str) {
 #[ignore = "slow: plays many runs"]
 fn every_protocol_recovers() {
     for (transport, seeds, rows) in [("direct", 25, 7), ("sockets", 6, 6)] {
-        let args = format!("sweep --faults recovery --transport {transport} --seeds {seeds}");
+        let args = format!("swarm --no-shrink --faults recovery --transport {transport} --seeds {seeds}");
         let text = assert_status(&call(&words(&args)), 0);
         let passed = |line: &str| line.split_once("recovery  ")?.1.split(' ').next()?.parse::<u32>().ok();
         // 2PC's only transaction can time out while slow sockets open, which is undecided.
-        let needed = |line: &str| if line.starts_with("2pc over sockets") { seeds / 2 } else { seeds };
+        let needed = |line: &str| if line.starts_with("# 2pc over sockets") { seeds / 2 } else { seeds };
         assert_eq!(text.lines().filter(|line| passed(line) >= Some(needed(line))).count(), rows, "{text}");
     }
 }
@@ -94,9 +94,9 @@ fn it_finds_a_deadline_that_ignores_the_size_of_the_cluster() {
 }
 
 #[test]
-fn sweep_and_swarm_fail_a_vr_without_view_changes() {
+fn fixed_and_random_faults_fail_a_vr_without_view_changes() {
     let code = copy_of("vr", &[("function changeView(ctx, s, view) {", "function changeView(ctx, s, view) { return;")]);
-    for command in ["sweep", "swarm --no-shrink"] {
+    for command in ["swarm --no-shrink --faults fixed", "swarm --no-shrink"] {
         let args = format!("{command} --protocol copy --transport direct --seed 0");
         let text = assert_status(&with_plugin("recovery-views", &code, &words(&args), ""), 1);
         assert!(text.contains("copy, recovery, seed") && text.contains("tries succeeded"), "{text}");
@@ -119,9 +119,11 @@ const RELAY_PROOF: &str = "request: 'put {n} at {node}', expect: 'v everyone is 
 #[test]
 fn a_plug_in_is_held_only_to_what_it_declares() {
     let code = relay(&format!("proof: {{ {RELAY_PROOF} }}"));
-    let args = words("sweep --protocol relay --transport direct --seeds 1");
-    let text = assert_status(&with_plugin("recovery-silent", &code, &args, ""), 0);
-    assert!(text.contains("declares no proof.down") && text.ends_with("4 passed, 0 failed\n"), "{text}");
+    let args = words("swarm --faults fixed --protocol relay --transport direct --seeds 1");
+    let output = with_plugin("recovery-silent", &code, &args, "");
+    assert!(errors(&output).contains("declares no proof.down"), "{}", errors(&output));
+    assert_status(&output, 0);
+    assert!(out(&output).ends_with("4 passed, 0 failed\n"), "{}", out(&output));
 
     let show = words("swarm --faults recovery --protocol relay --transport direct --seeds 30 --show");
     let scripts = |fields: &str| {
@@ -143,10 +145,14 @@ fn runs_that_check_nothing_or_are_all_excused_do_not_pass() {
     let excluded = "invariants: { fine: () => true }, workload: { excludedProperties: ['fine'] }";
     let warned = "proof: { request: 'put {n} at {node}', expect: 'v some is -1' }, warnings: () => ['It never works.']";
     for (command, fields, why) in [
-        ("sweep", "", "nothing was checked"),
+        ("swarm --faults fixed", "", "nothing was checked"),
         ("swarm", "", "nothing was checked"),
         ("swarm", excluded, "nothing was checked"),
-        ("sweep --faults recovery", warned, "the cluster stalled with settings that have a configuration warning"),
+        (
+            "swarm --no-shrink --faults recovery",
+            warned,
+            "the cluster stalled with settings that have a configuration warning",
+        ),
     ] {
         let args = format!("{command} --protocol relay --transport direct --seeds 1");
         let text = assert_status(&with_plugin("recovery-unchecked", relay(fields), &words(&args), ""), 1);
@@ -193,7 +199,7 @@ fn itchain_replaces_a_leader_that_crashes_during_a_partition() {
 #[test]
 fn itchain_recovers_when_terms_and_peer_tables_have_diverged() {
     for seed in [4718, 5002, 9239] {
-        let args = format!("sweep --faults recovery --protocol itchain --transport direct --seed {seed}");
+        let args = format!("swarm --no-shrink --faults recovery --protocol itchain --transport direct --seed {seed}");
         assert_status(&call(&words(&args)), 0);
     }
 }
@@ -206,7 +212,7 @@ fn competing_paxos_proposers_back_off_until_a_whole_ballot_fits() {
         "paxos",
         &[SEEDS_SIZES, ("if (ballot < round?.ballot && ctx.rules.back_off) waitLonger(ctx, round);", "")],
     );
-    let args = words("sweep --faults recovery --protocol copy --transport direct --seed 1383");
+    let args = words("swarm --no-shrink --faults recovery --protocol copy --transport direct --seed 1383");
     assert_status(&with_plugin("recovery-reject", copy_of("paxos", &[SEEDS_SIZES]), &args, ""), 0);
     assert_finds("recovery-reject", &deaf, "--seed 1383", "Its deadline has passed");
     for script in

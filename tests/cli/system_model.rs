@@ -154,7 +154,7 @@ fn no_walk_in_rounds_leaves_a_random_declaration() {
 /// The variant tolerates what another random declaration does.
 #[test]
 #[ignore = "slow: plays many runs"]
-fn no_script_of_swarm_or_sweep_leaves_a_random_declaration_or_its_variant() {
+fn no_script_of_swarm_leaves_a_random_declaration_or_its_variant() {
     let mut inspected = [0; 2];
     for seed in 1..=12 {
         let declared = [declaration(seed), declaration(seed + 100)];
@@ -162,14 +162,14 @@ fn no_script_of_swarm_or_sweep_leaves_a_random_declaration_or_its_variant() {
         let kinds = ["crash", "restart", "pause", "cut", "partition", "drop", "delay", "duplicate", "force", "wipe"];
         let faults: Value = kinds.into_iter().filter(|kind| !declared[1].forbidden.contains(kind)).collect();
         json["workload"]["variants"] = json!([{ "params": "variant=1", "faults": faults }]);
-        // A sweep prints the script of a run that fails, and nothing else may end a recovery run early.
+        // `swarm` prints the script of a run that fails, and nothing else may end a recovery run early.
         json["invariants"] = json!({});
         let on = |json: &Value, args| {
             out(&command("variants", &spy(json), &format!("{args} --protocol spy --transport direct")))
         };
         let shown = on(&json, "swarm --seeds 12 --show") + &on(&json, "swarm --seeds 12 --show --faults recovery");
         json["proof"] = json!({ "request": "send {n} at {node}", "expect": "sent some is -1" });
-        let all = shown + &on(&json, "sweep --seeds 2");
+        let all = shown + &on(&json, "swarm --no-shrink --faults fixed --seeds 2");
         assert_eq!(all.matches("title ").count(), 12 + 12 + 2 * 4, "{all}");
         for script in all.split("title ") {
             let index = usize::from(script.contains("variant=1"));

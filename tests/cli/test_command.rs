@@ -164,6 +164,6 @@ fn a_note_above_a_counterexample_keeps_the_numbers_of_its_steps() {
 fn the_help_and_new_lead_to_test() {
     let help = out(&call(&["--help"]));
     let commands = help.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
-    assert_eq!(Vec::from_iter(commands.take(5)), ["serve", "new", "test", "go", "run"]);
+    assert_eq!(Vec::from_iter(commands.take(5)), ["serve", "render", "run", "new", "test"]);
     assert_ends(&call_in(&project("new", "", None), "new ballot"), 0, &["consensus-lab test ballot.js"]);
 }

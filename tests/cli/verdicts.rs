@@ -59,7 +59,8 @@ fn a_sentence_without_quotes_or_with_text_after_it_is_refused() {
             );
         }
     }
-    let (status, text) = on_script(&["check"], &format!("{WRITE}check timers 0\nreach store a is x=1 else \"No\""));
+    let (status, text) =
+        on_script(&["find", "--check"], &format!("{WRITE}check timers 0\nreach store a is x=1 else \"No\""));
     assert!(status == Some(2) && text.contains("“else”"), "{text}");
 }
 
@@ -161,7 +162,7 @@ fn a_line_that_cannot_mean_what_it_says_is_refused_by_every_command() {
             assert_refused(args, &script);
         }
         assert_refused(&["run", "--itf", concat!(env!("CARGO_TARGET_TMPDIR"), "/misread.itf.json")], &script);
-        assert_refused(&["check"], &format!("{script}check property election_safety timers 0\n"));
+        assert_refused(&["find", "--check"], &format!("{script}check property election_safety timers 0\n"));
         assert!(consensus_lab::scenario::read(&script).is_err(), "{line}");
         let (status, text) = on_script(&["run"], &format!("# origin: search\n{script}"));
         assert!(status != Some(2) && text.contains("warning: Line 7"), "a saved failure opens: {text}");

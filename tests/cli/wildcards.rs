@@ -23,7 +23,7 @@ fn a_pattern_stands_for_its_matches_in_order() {
 #[test]
 fn each_command_with_several_files_refuses_a_pattern_without_a_match() {
     let root = folder("no-match", &[("a.txt", GOOD)]);
-    for command in ["run", "lint", "check", "merge", "trace", "linearizability"] {
+    for command in ["run", "lint", "find --check", "swarm --merge", "trace", "linearizability"] {
         let output = call_in(&root, &format!("{command} a.txt none/*.txt"));
         assert_eq!((output.status.code(), &*errors(&output)), (Some(2), "No file matches none/*.txt.\n"), "{command}");
     }

@@ -86,8 +86,12 @@ fn each_verb_of_a_store_is_judged_with_two_keys_and_repeated_values() {
 fn a_verb_that_the_model_cannot_judge_is_refused_until_it_is_ignored() {
     let requests = format!("{STORE}, compact: () => 'ok'");
     let root = project("unjudged", &server(&requests, KV, ""), None);
-    for command in [UNTIL_FOUND, FIND, "swarm --plugin mine.js --protocol toy", "sweep --plugin mine.js --protocol toy"]
-    {
+    for command in [
+        UNTIL_FOUND,
+        FIND,
+        "swarm --plugin mine.js --protocol toy",
+        "swarm --faults fixed --plugin mine.js --protocol toy",
+    ] {
         assert_ends(&call_in(&root, command), 2, &["cannot judge “compact”", "ignore: ['compact']"]);
     }
     assert_finds_nothing(&server(&requests, "linearizable: { model: 'kv', ignore: ['compact'] }", ""));

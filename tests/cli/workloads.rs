@@ -10,7 +10,7 @@ const SHIPPED: [&str; 7] = ["raft", "watercraft", "itchain", "pocket", "paxos", 
 fn a_line_that_no_run_can_play_is_refused() {
     for (line, cause) in [("vetoo at {node}", "“vetoo”"), ("veto at {zed|{node}}", "“zed”")] {
         let code = copy_of("2pc", &[("'veto at {node}'", &format!("'{line}'"))]);
-        for command in ["find --events 50 --moves 0 --states 10", "sweep --seeds 1", "swarm --seeds 1"] {
+        for command in ["find --events 50 --moves 0 --states 10", "swarm --faults fixed --seeds 1", "swarm --seeds 1"] {
             let command = format!("{command} --protocol copy --transport direct");
             let output = with_plugin("unplayable-line", &code, &words(&command), "");
             assert_eq!(output.status.code(), Some(2));
@@ -34,9 +34,9 @@ fn each_shipped_workload_reaches_sixteen_nodes_and_has_no_warning() {
 }
 
 #[test]
-fn a_sweep_decides_every_trial_of_the_largest_cluster() {
+fn fixed_faults_decide_every_run_of_the_largest_cluster() {
     let code = copy_of("paxos", &[("nodes: [2, 16]", "nodes: [16, 16]")]);
-    let sweep = words("sweep --protocol copy --transport direct --seeds 1");
+    let sweep = words("swarm --faults fixed --protocol copy --transport direct --seeds 1");
     let text = assert_status(&with_plugin("sixteen-nodes", &code, &sweep, ""), 0);
     assert!(text.ends_with("5 passed, 0 failed\n"), "{text}");
 }

@@ -137,8 +137,8 @@ test('a type’s reference has each member with its own comment, and refuses wha
 
 test('the help lists the rarely needed commands apart', async () => {
   const help = execFileSync(await commandLine(), ['--help'], { encoding: 'utf8' });
-  assert.match(help, /^Commands:\n.*^ {2}render .*^Rarely needed commands:\n.*^ {2}counterexamples /ms);
-  assert.equal(help.match(/^ {2}sweep /gm).length, 1);
+  assert.match(help, /^Commands:\n.*^ {2}render .*^Rarely needed commands:\n.*^ {2}lint /ms);
+  assert.equal(help.match(/^ {2}mdbook /gm).length, 1);
 });
 
 test('the generated reference is current', async () => {

@@ -1,4 +1,4 @@
-// The README's story and its example of `find` are what the program prints, and its install lines name this version.
+// The README's story and the manual's example of `find` are what the program prints, and the install lines name this version.
 //
 // Needs: program
 
@@ -8,9 +8,9 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { commandLine, workspace } from '../../xtask/build/cargo.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
-import { assertPrints, sessionOf } from '../support/readme.mjs';
+import { README, assertPrints, sessionOf } from '../support/readme.mjs';
 
-test('find prints what the README shows', async () => {
+test('find prints what the manual shows', async () => {
   const { args, shown } = sessionOf('find');
   const { status, stdout, stderr } = spawnSync(await commandLine(), args, { encoding: 'utf8' });
   assert.equal(status, 0, stderr);
@@ -31,4 +31,10 @@ test('the install lines name the tarball of this version', async () => {
     const named = readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8').match(/consensus-lab-\S+\.tgz/g);
     assert.deepEqual([...new Set(named)], [`consensus-lab-${version}.tgz`], file);
   }
+});
+
+test('the README’s frames show a partition, and then a failure', async () => {
+  const options = { input: README.blocks('json')[0], encoding: 'utf8' };
+  const { stdout, stderr } = spawnSync(await commandLine(), ['render', '--as', 'markdown', '-'], options);
+  assert.match(stdout, /The network splits.*Bob becomes host.*Invariant violated/s, stderr);
 });

@@ -47,7 +47,8 @@ test('a rule that is off violates the invariant', () => {
 
 test('a search asks for the condition of a property', () => {
   const args = [
-    'sweep',
+    'swarm',
+    '--every-run',
     '--plugin',
     plugin,
     '--protocol=mine',

@@ -1,4 +1,4 @@
-//! A few sweep trials for every protocol and transport; `consensus-lab sweep` runs the full set.
+//! A few sweep trials for every protocol and transport; `swarm --faults fixed` runs the full set.
 
 use consensus_lab::protocol::MODULES;
 use consensus_lab::scenario::{measure, read};

@@ -38,7 +38,8 @@ test('the root’s entry points and files are those of pkg/', () => {
 async function packedIn(cwd) {
   const args = ['pack', '--dry-run', '--json', '--ignore-scripts'];
   const { output } = await must('Packing', 'npm', args, { cwd, mode: 'quiet' });
-  const [{ files }] = JSON.parse(output);
+  // npm 11 prints a list, and npm 12 an object by name.
+  const [{ files }] = Object.values(JSON.parse(output));
   return files.map((file) => file.path).sort();
 }
 

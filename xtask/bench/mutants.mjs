@@ -1,5 +1,5 @@
 // Tests the tester: mutates the handlers of the shipped plug-ins with Stryker, and gives each of a fixed draw a short
-// `sweep`, `swarm` and `find`. All limits are on work, so the results do not depend on the machine. A survivor has to be
+// `swarm` and `find`. All limits are on work, so the results do not depend on the machine. A survivor has to be
 // read: it is harmless, or a property, a workload or a search is missing. CONSENSUS_LAB_DRAW=N picks another draw, which
 // shares no mutant with the others. The mutants are left in target/tmp/mutants.
 
@@ -22,10 +22,10 @@ const VERSION = '9.6.1';
 const DRAWN = 40;
 const COMMANDS = [
   'find --threads 1 --states 300 --moves 300 --events 200',
-  'sweep --seeds 2',
+  'swarm --faults fixed --no-shrink --seeds 2',
   'swarm --seeds 6 --threads 1 --no-shrink',
   'find --threads 1 --states 3000 --moves 10000 --events 10000',
-  'sweep --faults recovery --seeds 120',
+  'swarm --no-shrink --faults recovery --seeds 120',
 ];
 /** Only a log grows with the load. */
 const UNDER_LOAD = 'swarm --faults busy --seeds 2 --threads 1 --no-shrink';

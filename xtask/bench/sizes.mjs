@@ -62,7 +62,8 @@ function totalOf(files, kind) {
 async function tarball() {
   const args = ['pack', '--dry-run', '--json', '--silent', '--ignore-scripts', './pkg'];
   const { output } = await must('npm pack', 'npm', args, { mode: 'quiet' });
-  return JSON.parse(output)[0];
+  // npm 11 prints a list, and npm 12 an object by name.
+  return Object.values(JSON.parse(output))[0];
 }
 
 /** @param {string} what @param {number} bytes */

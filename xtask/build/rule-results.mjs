@@ -1,4 +1,4 @@
-// Collects the results that `consensus-lab counterexamples` writes in pkg/rule-results.json, from which the page shows what
+// Collects the results that `find --each-rule` writes in pkg/rule-results.json, from which the page shows what
 // fails without each rule.
 
 import { existsSync, readdirSync } from 'node:fs';

@@ -160,11 +160,11 @@ export const PARTS = {
     run: detectionTests,
   },
   workflows: { title: 'actionlint', tiers: ['long'], needs: [], run: lintWorkflows },
-  sweep: {
+  jobs: {
     title: 'The job files for GNU parallel, Slurm and Kubernetes',
     tiers: [],
     needs: ['program'],
-    run: () => run(process.execPath, [path.join(ROOT, 'xtask', 'test', 'sweep-jobs.mjs')]).then(countExit),
+    run: () => run(process.execPath, [path.join(ROOT, 'xtask', 'test', 'swarm-jobs.mjs')]).then(countExit),
   },
   install: {
     title: 'Building from git, with npm, cargo and wasm-pack',

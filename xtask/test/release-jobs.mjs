@@ -10,7 +10,7 @@ import { startProgress } from './progress.mjs';
 export const JOBS = {
   browsers: ['e2e', 'access'],
   runs: ['rust', 'node', 'go', 'swarm', 'detection', 'fuzz'],
-  integrations: ['hosts', 'libraries', 'sweep'],
+  integrations: ['hosts', 'libraries', 'jobs'],
   source: ['install', 'audit'],
 };
 

@@ -33,6 +33,6 @@ fn the_checker_finds_a_counterexample_that_replays() {
 #[test]
 fn the_other_commands_know_the_protocol() {
     assert_prints("rules", "", "election\n\n  vote_once (on)");
-    assert_prints("sweep --seeds 3", "", "12 passed, 0 failed");
+    assert_prints("swarm --faults fixed --seeds 3", "", "12 passed, 0 failed");
     assert_prints("--help", "", "Usage: own-protocol");
 }

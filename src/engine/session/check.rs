@@ -1,4 +1,4 @@
-//! The preset of `check`: the exhaustive search from the end of a script. It holds if that ends as the script expects.
+//! The preset of `find --check`: the exhaustive search from the end of a script. It holds if that ends as the script expects.
 
 use super::{Batch, Clock, Findings, Preset, Session, Verdict};
 use crate::check::{Scope, slice_size};
@@ -6,7 +6,7 @@ use crate::checker::{Report, SearchConfig, Searcher, outcome_of, scope, search};
 use crate::scenario::{CheckLines, Diagnostic, Scenario, Shortest};
 use crate::timed::Outcome;
 
-/// The preset of the command `check`.
+/// The preset of `find --check`.
 #[expect(missing_docs, reason = "a field without a comment is what its name says")]
 pub struct Check {
     pub searcher: Box<dyn Searcher>,

@@ -5,8 +5,8 @@
 //! |---|---|---|
 //! | [`Test`] | `test`, the page's editor | the checker in turns with long random runs |
 //! | [`Find`] | `find`, the page's checker | the checker |
-//! | [`Check`] | `check` | the exhaustive search of a script's `check` line |
-//! | [`Sampled`] | `swarm`, `sweep`, `merge` | runs that the caller plays, on any number of threads or machines |
+//! | [`Check`] | `find --check` | the exhaustive search of a script's `check` line |
+//! | [`Sampled`] | `swarm` | runs that the caller plays, on any number of threads or machines |
 //! | [`Faults`] | the page's *Random faults* | replays of the shown run, played by a [`FaultSearch`] |
 //!
 //! A preset only gathers [`Findings`]. It is a type parameter, so that a wasm module links only those that it uses. The

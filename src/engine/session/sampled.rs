@@ -1,4 +1,4 @@
-//! The preset of `swarm` and `sweep`. They play the runs themselves, print each failure at once, and count each run in
+//! The preset of `swarm`, which plays the runs itself, prints each failure at once, and counts each run in
 //! the session's batch. It holds if those runs have tested everything.
 
 use super::conclusion::Failure;
@@ -6,7 +6,7 @@ use super::{Batch, Clock, Findings, Preset, Session, Totals};
 use crate::scenario::Diagnostic;
 use crate::timed::Tally;
 
-/// The preset of the commands `swarm` and `sweep`.
+/// The preset of the command `swarm`.
 pub struct Sampled {
     /// Whether no other shard could test what these runs have not.
     is_whole: bool,

@@ -4,11 +4,13 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
+import { INSTALL } from '../../support/readme.mjs';
 import { testInstalledPackage } from './installed.mjs';
 import { call, createFolder, createProject, lazy, repositoryUrl, succeed, withoutRust } from './projects.mjs';
 
 test('without Rust, an install from git fails and says what is missing', async () => {
   const cwd = createProject();
+  await succeed(INSTALL.command('npm config set --location'), { cwd });
   const { status, stderr } = await call(['npm', 'install', `git+${await repositoryUrl()}`], {
     cwd,
     env: withoutRust(),
@@ -30,6 +32,7 @@ test('npm ci and npm install in a clone build nothing, so they need no Rust', as
 describe('an install from git', () => {
   const installed = lazy(async () => {
     const cwd = createProject();
+    await succeed(INSTALL.command('npm config set --location'), { cwd });
     await succeed(['npm', 'install', `git+${await repositoryUrl()}`], { cwd });
     return cwd;
   });

@@ -18,7 +18,7 @@ import {
   untilInShadow,
   write,
 } from '../../support/browser/lab.mjs';
-import { README, assertPrints, promisedBy, sessionOf } from '../../support/readme.mjs';
+import { README, REAL_TIME, assertPrints, promisedBy, sessionOf } from '../../support/readme.mjs';
 import { PAGE_HEAD, whileServing, withSite } from './pages.mjs';
 import { MANIFEST, NPX, SCRIPT, offline, succeed, withoutRust, writeFiles } from './projects.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -81,17 +81,17 @@ export function testInstalledPackage(installed, files) {
     assert.doesNotMatch(notices, /^(proptest|syn|signal-hook) /m, 'these are in no module');
   });
 
-  test('the README’s program prints what it says', { timeout: HANG_MS }, async () => {
+  test('the manual’s first cluster prints what it says', { timeout: HANG_MS }, async () => {
     const cwd = path.join(await installed(), 'plain');
-    const [code] = README.blocks('js');
-    const command = README.command('node');
+    const [code] = REAL_TIME.blocks('js');
+    const command = ['node', 'cluster.mjs'];
     // As after `npm init`, the project does not declare ES modules.
     writeFiles(cwd, { 'package.json': '{}', [command[1]]: code });
     assert.notEqual(promisedBy(code), '');
     assert.equal(await succeed(command, { cwd, env: withoutRust() }), promisedBy(code));
   });
 
-  test('the README’s search prints what it shows', async () => {
+  test('the manual’s search prints what it shows', async () => {
     const { command, shown } = sessionOf('find');
     assertPrints(await succeed(command, { cwd: await installed(), env: offline() }), shown);
   });

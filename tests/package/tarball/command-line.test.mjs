@@ -50,7 +50,7 @@ const workplace = lazy(async () => {
     'poke.txt': 'protocol toy\nnodes a b\nat 1s poke at a\nrun 3s\n',
     'toy.js': toy('s.n = Math.sin(1e22)'),
     ...Object.fromEntries(FAILURES.map(([body], index) => [`failing-${index}.js`, toy(body)])),
-    // `counterexamples` looks for scenarios here.
+    // `find --each-rule` looks for scenarios here.
     'tests/scenarios/watercraft/two.txt': 'protocol watercraft\nnodes b c\nrun 3s\nverdict holds\n',
   });
   symlinkSync(path.join(folder, 'Zoé’s runs', 'deep'), path.join(folder, 'link'), 'junction');
@@ -109,15 +109,18 @@ const CALLS = {
   find: [0, [...SEARCH, '--off', 'vote_once']],
   'find up to a memory limit': [1, [...SEARCH, '--json', '--memory', '2', '--events', '0', '--moves', '50000']],
   'find with a time limit': [0, [...SEARCH, '--off', 'vote_once', '--time-limit', '600s']],
-  check: [0, ['check', 'check.txt']],
-  counterexamples: [
+  'find --check': [0, ['find', '--check', 'check.txt']],
+  'find --each-rule': [
     0,
-    ['counterexamples', '--protocol', 'watercraft', '--states', '200', '--events', '0', '--moves', '0', 'out/a/b'],
+    ['find', '--protocol', 'watercraft', '--states', '200', '--events', '0', '--moves', '0', '--each-rule', 'out/a/b'],
   ],
   'trace of files of which some have a violation': [1, ['trace', ...filesIn('data/traces', /json$/)]],
   linearizability: [1, ['linearizability', ...filesIn('data/histories', /\.(log|txt)$/)]],
   'linearizability of a folder': [2, ['linearizability', 'src']],
-  'sweep of the shard that the environment names': [0, ['sweep', '--protocol', 'raft', '--seeds', '4', '--shard', '2']],
+  'swarm with the shard that the environment names': [
+    0,
+    ['swarm', '--faults', 'fixed', '--protocol', 'raft', '--seeds', '4', '--shard', '2'],
+  ],
 };
 
 /** The calls whose arguments, streams, environment or status npx could change on their way. */
@@ -129,7 +132,7 @@ const THROUGH_NPX = [
   'run of a failing scenario',
   'run of relative paths',
   'run of an empty argument',
-  'sweep of the shard that the environment names',
+  'swarm with the shard that the environment names',
 ];
 
 describe('npx consensus-lab equals the native program', () => {
@@ -193,15 +196,26 @@ test('test runs TypeScript with imports through the project’s esbuild', async 
   assert.equal(JSON.parse(await succeed([process.execPath, launcher, ...args], { cwd })).passed, true);
 });
 
-test('merge accepts the shards of a sweep, which name the build that made them', async () => {
+test('--merge accepts shards, which name the build that made them', async () => {
   const cwd = await workplace();
   for (const shard of ['1', '2']) {
-    const sweep = ['sweep', '--json', '--protocol', 'watercraft', '--seeds', '2', '--shard', `${shard}/2`];
+    const sweep = [
+      'swarm',
+      '--faults',
+      'fixed',
+      '--json',
+      '--protocol',
+      'watercraft',
+      '--seeds',
+      '2',
+      '--shard',
+      `${shard}/2`,
+    ];
     const stdout = await succeed([...NPX, ...sweep], { cwd });
     assert.match(stdout, /"program":"\S+ [0-9a-f]{16}"/);
     writeFiles(cwd, { [`${shard}.json`]: stdout });
   }
-  assert.match(await succeed([...NPX, 'merge', '1.json', '2.json'], { cwd }), /[1-9]\d* passed, 0 failed/);
+  assert.match(await succeed([...NPX, 'swarm', '--merge', '1.json', '2.json'], { cwd }), /[1-9]\d* passed, 0 failed/);
 });
 
 describe('Ctrl-C', { skip: process.platform === 'win32' && 'Node.js cannot send Ctrl-C on Windows' }, () => {
@@ -226,7 +240,7 @@ describe('Ctrl-C', { skip: process.platform === 'win32' && 'Node.js cannot send 
   test('stops a search, which reports what it has proved', async () => {
     // The first search prints a line, and by then the signal is caught. The second would take hours.
     writeFiles(await workplace(), { 'long.lab': 'protocol raft\nnodes a b c\ncheck timers 9 crashes 3 restarts 3\n' });
-    const { stdout, signal } = await interrupt(['check', 'check.txt', 'long.lab']);
+    const { stdout, signal } = await interrupt(['find', '--check', 'check.txt', 'long.lab']);
     assert.equal(signal, null);
     assert.match(stdout, /long\.lab.*The search is incomplete/);
   });

@@ -5,21 +5,21 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { NO_GO, ensureGo } from '../../../xtask/test/go.mjs';
-import { README, assertPrints, sessionOf } from '../../support/readme.mjs';
+import { INSTALL, assertPrints, sessionOf } from '../../support/readme.mjs';
 import { ENV, PROGRAM, UNHURRIED, UNORDERED, student } from '../../go/student.mjs';
 import { NPX, call, createFolder, lazy, offline, publishedProject, succeed } from '../install/projects.mjs';
 
-/** Installs as the README tells a student to. Returns the program. */
+/** Installs as the manual tells a student to. Returns the program. */
 const installGlobally = lazy(async () => {
   const prefix = createFolder('global');
-  await succeed(README.command('npm install --global'), {
+  await succeed(INSTALL.command('npm install --global'), {
     cwd: await publishedProject(),
     env: { ...offline(), npm_config_prefix: prefix },
   });
   return path.join(prefix, process.platform === 'win32' ? '' : 'bin', 'consensus-lab');
 });
 
-test('after a global install, go prints what the README shows', async (t) => {
+test('after a global install, go prints what the manual shows', async (t) => {
   if (!(await ensureGo())) return t.skip(NO_GO);
   const { command, shown } = sessionOf('go');
   const env = { ...ENV, PATH: path.dirname(await installGlobally()) + path.delimiter + process.env['PATH'] };

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { HANG_MS, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, textOf, until } from '../../support/browser/lab.mjs';
-import { README, REAL_TIME, promisedBy } from '../../support/readme.mjs';
+import { REAL_TIME, promisedBy } from '../../support/readme.mjs';
 import { PAGE_HEAD, whileServing, withSite } from '../install/pages.mjs';
 import { lazy, offline, publishedProject, succeed, writeFiles } from '../install/projects.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -19,9 +19,9 @@ const [FIGURE] = REAL_TIME.blocks('html');
 const BLANK = '/tests/data/pages/blank.html';
 const tool = (file) => ['node', path.join(ROOT, 'node_modules', file)];
 
-test('the programs of the README and the chapter have valid types', async () => {
+test('the programs of the chapter have valid types', async () => {
   const cwd = await publishedProject();
-  const files = [...README.blocks('js'), ...PROGRAMS].map((code, index) => [`typed-${index}.mjs`, code]);
+  const files = PROGRAMS.map((code, index) => [`typed-${index}.mjs`, code]);
   writeFiles(cwd, Object.fromEntries(files));
   const flags = '--noEmit --strict --allowJs --checkJs --module nodenext --target es2022'.split(' ');
   await succeed([...tool('typescript/bin/tsc'), ...flags, ...files.map(([name]) => name)], { cwd });

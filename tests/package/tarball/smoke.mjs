@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { README, promisedBy } from '../../support/readme.mjs';
+import { REAL_TIME, promisedBy } from '../../support/readme.mjs';
 import { CHECKS } from './windows/checks.mjs';
 
 const TESTS = fileURLToPath(new URL('../..', import.meta.url));
@@ -63,9 +63,9 @@ function checkFind() {
   assert.match(lab('find --protocol raft --off vote_once'), /election.safety/i);
 }
 
-/** The README's program: three workers keep a write through a crash. */
+/** The manual's first cluster: three workers keep a write through a crash. */
 function checkCluster() {
-  const [code] = README.blocks('js');
+  const [code] = REAL_TIME.blocks('js');
   writeFileSync(path.join(project, 'cluster.mjs'), code);
   assert.equal(succeed('node cluster.mjs'), promisedBy(code));
 }

@@ -60,14 +60,14 @@ export const CHECKS = {
     assert.deepEqual(readdirSync(path.join(setup.cwd, 'out', 'new')), ['raft-mixed-0.txt']);
   },
 
-  '--output writes shards that merge reads, and does not overwrite them'(setup) {
+  '--output writes shards that --merge reads, and does not overwrite them'(setup) {
     mkdirSync(path.join(setup.cwd, 'shards'));
-    const sweep = 'sweep --json --protocol watercraft --transport direct --faults latency --seeds 2';
+    const sweep = 'swarm --json --protocol watercraft --transport direct --faults latency --seeds 2 --shard 1/1';
     lab(setup, `${sweep} --output shards/1.json`);
-    const { stderr } = lab(setup, 'merge shards/*.json --output ./shards/1.json', { status: 2 });
+    const { stderr } = lab(setup, 'swarm --merge shards/*.json --output ./shards/1.json', { status: 2 });
     assert.match(stderr, /is also an input/);
     writeFileSync(path.join(setup.cwd, 'total.txt'), '1 passed, 0 failed\n');
-    assert.equal(lab(setup, 'merge shards/*.json --output total.txt').stdout, '');
+    assert.equal(lab(setup, 'swarm --merge shards/*.json --output total.txt').stdout, '');
     assert.match(readFileSync(path.join(setup.cwd, 'total.txt'), 'utf8'), /^2 passed, 0 failed/m);
   },
 

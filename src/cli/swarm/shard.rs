@@ -1,4 +1,4 @@
-//! The shard of a sweep that this process runs, from `--shard` and the environment of a scheduler.
+//! The shard of the seeds that this process runs, from `--shard` and the environment of a scheduler.
 
 use std::fmt;
 

@@ -1,37 +1,27 @@
-//! `merge`: combines the JSON output of a sweep's shards into the report that an unsharded sweep would have printed.
-//! Missing, duplicate and truncated shards are errors, as are shards of different sweeps.
+//! `swarm --merge`: combines the JSON output of shards into the report that one process would have printed. Missing,
+//! duplicate and truncated shards are errors, as are shards of different searches.
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use super::files::read_file;
-use super::output_file::OutputOption;
-use super::report::JSON_VERSION;
-use super::sweep::{Counts, Line, Total};
-use super::system::shown;
-use super::{CallError, Status};
+use super::report::{Format, Line, Report, Total};
+use crate::files::read_file;
+use crate::report::JSON_VERSION;
+use crate::system::shown;
+use crate::{CallError, Context, Status};
 
-/// Combine the shards of a sweep into one report
-///
-/// Refuses shards that are missing, truncated or given twice, or that come from different sweeps or builds.
-#[derive(clap::Args)]
-pub struct Merge {
-    /// The output of `sweep --json` for each shard
-    #[arg(required = true, value_name = "FILE")]
-    pub paths: Vec<PathBuf>,
-    /// Print JSON lines, as `sweep --json` does
-    #[arg(long = "json")]
-    is_json: bool,
-    #[command(flatten)]
-    pub output: OutputOption,
+struct Run {
+    line: Line,
+    /// The JSON line of its failure, whose explanation may have needed a plug-in.
+    failure: Option<String>,
 }
 
 /// The output of one shard.
 struct ShardOutput {
     path: PathBuf,
-    runs: Vec<Line>,
+    runs: Vec<Run>,
     total: Total,
 }
 
@@ -52,15 +42,25 @@ impl ShardOutput {
         }
         if last["version"] != JSON_VERSION {
             return Err(CallError::Usage(format!(
-                "{name} comes from another version of this program: merge it with that one, or run the sweep again."
+                "{name} comes from another version of this program: merge it with that one, or run the shards again."
             )));
         }
+        if last.get("shard").is_none() {
+            return Err(CallError::Usage(format!("{name} is no shard: write it with --json and --shard.")));
+        }
         let total: Total = serde_json::from_value(last).map_err(|_| truncated())?;
-        let runs: Vec<Line> = lines.iter().filter_map(|line| serde_json::from_str(line).ok()).collect();
-        let passed = runs.iter().filter(|run| run.passed).count() as u64;
+        let corrupt = || CallError::Usage(format!("{name} is corrupt: its runs do not match its total line."));
+        let mut runs = Vec::new();
+        let mut lines = lines.into_iter();
+        while let Some(text) = lines.next() {
+            let line: Line = serde_json::from_str(text).map_err(|_| corrupt())?;
+            let failure = line.failure().map(|_| lines.next().ok_or_else(corrupt)).transpose()?;
+            runs.push(Run { line, failure: failure.map(str::to_owned) });
+        }
+        let passed = runs.iter().filter(|run| run.line.passed).count() as u64;
         let tally = &total.totals.tally;
-        if runs.len() != lines.len() || passed != tally.held() || runs.len() as u64 != tally.runs() {
-            return Err(CallError::Usage(format!("{name} is corrupt: its runs do not match its total line.")));
+        if passed != tally.held() || runs.len() as u64 != tally.runs() {
+            return Err(corrupt());
         }
         Ok(Self { path: path.to_owned(), runs, total })
     }
@@ -73,26 +73,23 @@ impl ShardOutput {
     }
 }
 
-impl Merge {
-    /// Reads all shards and prints the combined report.
-    pub fn execute(&self, out: &mut dyn Write) -> Result<Status, CallError> {
-        let parts = self.paths.iter().map(|path| ShardOutput::read(path)).collect::<Result<Vec<_>, _>>()?;
-        check(&parts)?;
-        let mut total = parts[0].total.clone();
-        total.shard = "1/1".to_owned();
-        let mut runs: Vec<Line> = parts.into_iter().flat_map(|part| part.runs).collect();
-        // All runs of a seed are in the same shard, so a stable sort restores the original order.
-        runs.sort_by_key(|run| run.seed.parse::<u64>().unwrap_or(u64::MAX));
-        let mut counts = Counts::new(true);
-        for run in &runs {
-            counts.add(run);
-            run.write(self.is_json, out)?;
-        }
-        counts.finish(total, self.is_json, out)
+/// Reads all shards and prints the combined report.
+pub fn merge(cx: &Context, paths: &[PathBuf], format: Format, out: &mut dyn Write) -> Result<Status, CallError> {
+    let parts = paths.iter().map(|path| ShardOutput::read(path)).collect::<Result<Vec<_>, _>>()?;
+    check(&parts)?;
+    let total = Total { shard: "1/1".to_owned(), ..parts[0].total.clone() };
+    let mut runs: Vec<Run> = parts.into_iter().flat_map(|part| part.runs).collect();
+    // All runs of a seed are in the same shard, so a stable sort restores the original order.
+    runs.sort_by_key(|run| run.line.seed.parse::<u64>().unwrap_or(u64::MAX));
+    let mut report = Report::new(true, format);
+    for Run { line, failure } in runs {
+        let failure = if format == Format::Text { line.explain(cx, format) } else { failure };
+        report.add(&line, failure.as_deref(), out)?;
     }
+    report.finish(|| total, out)
 }
 
-/// Checks that the shards belong to one sweep and that each occurs exactly once.
+/// Checks that the shards belong to one search and that each occurs exactly once.
 fn check(parts: &[ShardOutput]) -> Result<(), CallError> {
     let first = &parts[0];
     let count = parts[0].shard()?.1;
@@ -104,7 +101,7 @@ fn check(parts: &[ShardOutput]) -> Result<(), CallError> {
         let reason = if part.total.program != first.total.program {
             format!("{one} and {other} come from different builds of this program: all shards must use the same build.")
         } else if (&part.total.description, of) != (&first.total.description, count) {
-            format!("{one} and {other} are shards of different sweeps.")
+            format!("{one} and {other} are shards of different searches.")
         } else if let Some((_, twice)) = numbers.iter().find(|(known, _)| *known == number) {
             format!("Shard {number}/{count} is given twice: {} and {other}.", shown(&twice.path))
         } else {
@@ -115,7 +112,7 @@ fn check(parts: &[ShardOutput]) -> Result<(), CallError> {
     }
     let missing = (1..=count).filter(|number| numbers.iter().all(|(known, _)| known != number));
     let missing: Vec<String> = missing.take(MISSING_MAX).map(|number| format!("{number}/{count}")).collect();
-    let incomplete = || CallError::Usage(format!("The sweep is incomplete. Missing: {}.", missing.join(", ")));
+    let incomplete = || CallError::Usage(format!("The search is incomplete. Missing: {}.", missing.join(", ")));
     if missing.is_empty() { Ok(()) } else { Err(incomplete()) }
 }
 

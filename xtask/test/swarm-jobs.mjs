@@ -1,8 +1,8 @@
-// `npm run test:sweep`: runs each job file in docs/jobs on a small sweep, and compares the merged shards with an
-// unsharded sweep. GNU parallel and Slurm run locally, from Debian's packages. No Kubernetes cluster is available, so
+// `npm run test:release -- jobs`: runs each job file in docs/jobs on a few seeds, and compares the merged shards with an
+// unsharded search. GNU parallel and Slurm run locally, from Debian's packages. No Kubernetes cluster is available, so
 // the Job's container command is run directly, once per index.
 //
-//   PROGRAM=/path/to/consensus-lab npm run test:sweep      use an existing build
+//   PROGRAM=/path/to/consensus-lab npm run test:release -- jobs      use an existing build
 
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -15,8 +15,8 @@ import { ROOT, Stop, announced, command, must, run, say } from '../shell.mjs';
 import { ensureWithApt } from './browsers.mjs';
 
 const JOBS = path.join(ROOT, 'docs', 'jobs');
-/** A sweep small enough that the whole test takes a minute. */
-const SWEEP_ARGS = ['--protocol', 'raft', '--transport', 'direct', '--faults', 'loss', '--seeds', '10'];
+/** So few runs that the whole test takes a minute. */
+const SWARM_ARGS = ['--protocol', 'raft', '--transport', 'direct', '--faults', 'loss', '--seeds', '10'];
 /** The number of shards in the job files. */
 const PARTS = 8;
 /** The required programs and their Debian packages. */
@@ -32,16 +32,16 @@ const STARTUP_TIMEOUT_MS = 60_000;
 
 await command(async () => {
   await install();
-  const folder = mkdtempSync(path.join(os.tmpdir(), 'sweep-'));
+  const folder = mkdtempSync(path.join(os.tmpdir(), 'swarm-'));
   try {
     const env = { PATH: `${await programFolder(folder)}:/usr/sbin:${process.env['PATH']}` };
-    const whole = await print(env, ['sweep', '--json', ...SWEEP_ARGS]);
+    const whole = await print(env, ['swarm', '--json', '--every-run', ...SWARM_ARGS]);
     say(`Unsharded: ${whole.trimEnd().split('\n').at(-1)}`);
     for (const [name, job] of Object.entries({ 'GNU parallel': byParallel, Slurm: bySlurm, Kubernetes: byIndex })) {
       const parts = path.join(folder, name.replace(' ', ''));
       mkdirSync(parts);
       await announced(name, () => job(parts, env));
-      assert.equal(await merged(env, parts), whole, `${name}: the merged shards differ from the unsharded sweep`);
+      assert.equal(await merged(env, parts), whole, `${name}: the merged shards differ from the unsharded search`);
       say(`${name}: ${PARTS} shards give the same result`);
     }
     await killed(path.join(folder, 'GNUparallel'), env, whole);
@@ -60,13 +60,13 @@ async function print(env, args) {
 /** @param {Record<string, string>} env @param {string} folder */
 function merged(env, folder) {
   const files = Array.from({ length: PARTS }, (_, index) => path.join(folder, `${index + 1}.json`));
-  return print(env, ['merge', '--json', ...files]);
+  return print(env, ['swarm', '--json', '--every-run', '--merge', ...files]);
 }
 
 /** @param {string} folder @param {Record<string, string>} env */
 async function byParallel(folder, env) {
   const options = { mode: /** @type {const} */ ('capture'), env: { ...env, PARTS: String(PARTS) } };
-  await must('GNU parallel', 'sh', [path.join(JOBS, 'parallel.sh'), folder, ...SWEEP_ARGS], options);
+  await must('GNU parallel', 'sh', [path.join(JOBS, 'parallel.sh'), folder, ...SWARM_ARGS], options);
 }
 
 /**
@@ -75,10 +75,10 @@ async function byParallel(folder, env) {
  * @param {Record<string, string>} env
  */
 async function byIndex(folder, env) {
-  const [, words = ''] = /^\s*command: (\[.*\])$/m.exec(readFileSync(path.join(JOBS, 'sweep.yaml'), 'utf8')) ?? [];
+  const [, words = ''] = /^\s*command: (\[.*\])$/m.exec(readFileSync(path.join(JOBS, 'swarm.yaml'), 'utf8')) ?? [];
   const [shell = 'sh', ...args] = /** @type {string[]} */ (JSON.parse(words));
   const small = args.map((arg) =>
-    arg.replace('--json', ['--json', ...SWEEP_ARGS].join(' ')).replace('/sweep/', `${folder}/`),
+    arg.replace('--json', ['--json', ...SWARM_ARGS].join(' ')).replace('/swarm/', `${folder}/`),
   );
   for (let index = 0; index < PARTS; index += 1)
     await must('A pod', shell, small, { mode: 'capture', env: { ...env, JOB_COMPLETION_INDEX: String(index) } });
@@ -115,7 +115,7 @@ async function bySlurm(folder, env) {
       if (Date.now() > until) throw new Stop(`Slurm failed to start.\n${logOf(home)}`);
       await wait(500);
     }
-    const job = ['--wait', '--output=/dev/null', path.join(JOBS, 'sweep.slurm'), folder, ...SWEEP_ARGS];
+    const job = ['--wait', '--output=/dev/null', path.join(JOBS, 'swarm.slurm'), folder, ...SWARM_ARGS];
     await must('sbatch', 'sbatch', job, { mode: 'capture', env: all });
   } finally {
     for (const daemon of daemons.toReversed()) daemon.kill();
@@ -173,9 +173,9 @@ PartitionName=all Nodes=here Default=YES MaxTime=INFINITE State=UP
 async function killed(folder, env, whole) {
   const file = path.join(folder, '3.json');
   writeFileSync(file, readFileSync(file).subarray(0, -40));
-  const refused = await run('consensus-lab', ['merge', file], { mode: 'capture', env });
+  const refused = await run('consensus-lab', ['swarm', '--merge', file], { mode: 'capture', env });
   assert.match(refused.output, /is truncated: .* Run this shard again/);
-  writeFileSync(file, await print(env, ['sweep', '--json', '--shard', `3/${PARTS}`, ...SWEEP_ARGS]));
+  writeFileSync(file, await print(env, ['swarm', '--json', '--shard', `3/${PARTS}`, ...SWARM_ARGS]));
   assert.equal(await merged(env, folder), whole);
   say('A truncated shard is rejected, and rerunning it gives the same result');
 }
