@@ -16,6 +16,7 @@ import { loadParser, openLab } from '../support/core.mjs';
 import { partsOf } from '../support/lessons.mjs';
 
 const parser = await loadParser();
+const { editScript } = await openLab('protocol raft\nnodes a');
 
 /** Client requests, as opposed to faults. */
 const REQUESTS = /^(tx|equivocate|broadcast)\b/;
@@ -62,7 +63,7 @@ async function attempt(task, lines) {
 function asked({ script, timeMs, goal }) {
   const allowed = Object.fromEntries(goal.allowed);
   const words = goal.solution.map((line) => line.replace(/^at \S+ /, '').replace(/ (at|to) \S+$/, ''));
-  const head = parser.editScript(script, [{ do: 'without', keywords: ['table', 'run'] }]);
+  const head = editScript(script, [{ do: 'without', keywords: ['table', 'run'] }]);
   const checker = startChecker('search', {
     script: `${head}run ${goal.countsEvents ? 0 : Math.ceil(timeMs / 1000)}s\n`,
     properties: [goal.condition.replace('not property ', '')],
@@ -208,18 +209,18 @@ test('a counterexample becomes a goal, which its steps meet at par', async () =>
 test('a goal from the checker that was stored before 0.3 becomes a lesson', async () => {
   const stored = {
     id: 'found',
-    title: 'Break “One host”',
-    text: 'Allowed: 1 cut.',
-    from: '4s',
-    allowed: { cut: 1 },
-    goal: 'broken one_host',
-    par: 1,
+    title: 'Break “Same blocks”',
+    text: 'Allowed: 2 requests.',
+    from: '1s',
+    allowed: { equivocate: 1, tx: 1 },
+    goal: 'broken same_blocks',
+    par: 2,
     proof: 'fewest',
     because: '',
     hints: [],
-    show: ['at 4s cut b - c'],
-    script: 'protocol watercraft\nnodes b c d e\nrun 60s\n',
+    show: ['at 1s equivocate at A', 'at 1s tx mint alice 100 to A'],
+    script: 'protocol itchain\nnodes A B C D E F G\nspacing 0ms\nrules -quorum_two_thirds\nrun 20s\n',
   };
   const task = await taskOf(challengeLesson(stored));
-  assert.deepEqual(await attempt(task, stored.show), { actions: 1, spoiled: '', isMet: true });
+  assert.deepEqual(await attempt(task, stored.show), { actions: 2, spoiled: '', isMet: true });
 });

@@ -100,11 +100,11 @@ test('a scene of the talk has two to four cards, and one that speaks of a violat
     cards.map(({ rows }) => rows.find((row) => row.name === name).cells.find(({ drawing }) => drawing?.entries.length));
   assert.deepEqual(
     logsOf(scenes[25], 'Aïcha')
-      .map(({ text }) => text)
+      .map(({ drawing }) => drawing.entries.map(({ label }) => label).join(' '))
       .slice(-2),
     ['1 200', '1 100'],
   );
-  const terms = logsOf(scenes[27], 'Michel').flatMap(({ drawing }) => drawing.entries.map(({ term }) => term));
+  const terms = logsOf(scenes[27], 'Michel').flatMap((cell) => cell?.drawing.entries.map(({ term }) => term) ?? []);
   assert.deepEqual([...new Set(terms)], [null], 'entries have no terms yet');
 });
 

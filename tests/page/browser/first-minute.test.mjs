@@ -208,9 +208,9 @@ eachBrowser('a notable step seeks to its frame, and a menu opens at its node', a
   await press(page, '.logs .go');
   await until(page, (element) => element.frame < 20);
   await view(page, 'state');
-  await press(page, '.cluster-node');
+  await press(page, '.cluster-node:not(.moment *)');
   await until(page, ({ shadowRoot }) => {
-    const [menu, table] = ['.menu:popover-open', '.state'].map((part) => shadowRoot?.querySelector(part));
+    const [menu, table] = ['.menu:popover-open', '.state:not(.moment *)'].map((part) => shadowRoot?.querySelector(part));
     return menu && table && menu.getBoundingClientRect().left > table.getBoundingClientRect().right;
   });
 });

@@ -89,13 +89,14 @@ test('columns have the same widths whatever their cells hold, and one that does 
   assert.ok(calm[2][1] >= ROOM);
 });
 
-test('a short name with a hyphen gets one line, and a long one wraps', () => {
-  const widthOf = (name) => {
+test('a short name with a hyphen gets one line, and a long one wraps where there is no room', () => {
+  const widthOf = (name, hostWidth = 6) => {
     const card = { shown: [], cast: [name] };
-    return planColumns(card, createSurvey(card), 22.6).nameWidth;
+    return planColumns(card, createSurvey(card), hostWidth).nameWidth;
   };
-  assert.ok(widthOf('etcd-1') > widthOf('etcd-'));
+  assert.ok(widthOf('etcd-1', 4) > widthOf('etcd-', 4));
   assert.equal(widthOf('consul-server-1'), widthOf('consul-'));
+  assert.ok(widthOf('consul-server-1', 22.6) > widthOf('consul-', 22.6));
 });
 
 test('the rows of each side stand together, in their usual order', () => {

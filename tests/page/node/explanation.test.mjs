@@ -93,6 +93,6 @@ test('the explanation chooses the tables, unless an author has named frames or t
   assert.deepEqual(frames({}).slice(0, 3), [7, 9, lab.mainFailure()]);
   assert.deepEqual(frames({ stops: [{ frame: 5 }] }), [5]);
   const seenTables = new Map([[0, { usual: [], added: [], showsMain: false }]]);
-  for (const shown of [{ seenTables }, { isGuided: true }])
+  for (const shown of [{ seenTables }, { hasGoal: true }])
     assert.deepEqual(frames(shown).slice(0, lab.tables().length), lab.tables());
 });
