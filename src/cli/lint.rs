@@ -11,7 +11,7 @@ use super::report::print_warning;
 use super::system::shown;
 use super::{CallError, Context, SEED, Status};
 
-/// List the lines of scenarios that have no effect on the verdict
+/// List the lines of scripts that have no effect on the verdict
 ///
 /// To keep such a line as context for the reader, mark it with the comment `# setting`.
 #[derive(clap::Args)]

@@ -7,7 +7,7 @@ use consensus_lab_api::module::Transport;
 use super::output::fitted;
 use super::{CallError, Context, Status};
 
-/// List the rules of one protocol, or of all
+/// List the rules that can be switched on and off, of one protocol or of all
 #[derive(clap::Args)]
 pub struct Rules {
     /// The protocol [default: all]

@@ -14,7 +14,7 @@ use super::system::shown;
 use super::table_layout::Layout;
 use super::{CallError, Context, Plugins, Status, args, report, trace};
 
-/// Play scenarios and check that each ends as it declares
+/// Play scripts and lessons, and check that each ends as it declares
 ///
 /// Of a lesson, each story is played, and its claims and answers are checked. A run that was saved from the page is verified, and its shown branch is played. Of a file from --itf, the script is played.
 #[derive(clap::Args)]

@@ -233,7 +233,7 @@ fn written(figure: &Figure, options: &FigureOptions, prose: &str, plugin: &str) 
     })
 }
 
-/// Print the tables of a scenario, of your program's frames or of a trace as a figure for documents
+/// Draw the tables of a script, of your program's frames or of a trace for a document, as HTML, SVG or Markdown
 ///
 /// Fails if the run does not end as it declares.
 #[derive(clap::Args)]

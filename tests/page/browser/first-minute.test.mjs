@@ -210,7 +210,9 @@ eachBrowser('a notable step seeks to its frame, and a menu opens at its node', a
   await view(page, 'state');
   await press(page, '.cluster-node:not(.moment *)');
   await until(page, ({ shadowRoot }) => {
-    const [menu, table] = ['.menu:popover-open', '.state:not(.moment *)'].map((part) => shadowRoot?.querySelector(part));
+    const [menu, table] = ['.menu:popover-open', '.state:not(.moment *)'].map((part) =>
+      shadowRoot?.querySelector(part),
+    );
     return menu && table && menu.getBoundingClientRect().left > table.getBoundingClientRect().right;
   });
 });

@@ -201,6 +201,7 @@ eachBrowser('in an untimed run the slider and the clock count steps', async ({ o
 eachBrowser('the embed dialog leaves the run as it is, and says what to host', async ({ open }) => {
   const page = await open(RAFT_RUN);
   await untilHead(page);
+  await oneTable(page);
   await ask(page, (element) => element.seek('30%'));
   const state = () => ask(page, (element) => [element.frame, element.status?.frames]);
   const [before, caption] = [await state(), await textOf(page, '.story .sentence')];

@@ -300,7 +300,7 @@ eachBrowser('the course and a story are one click away, and Back returns', async
     await page.waitForSelector(':root[data-home] #lab[data-home][ready]');
   };
   await startCourse(page);
-  await poll(() => ask(page, ({ shownView }) => shownView.tab)).equal('state');
+  await poll(() => textOf(page, '.slides .title')).equal('First steps');
   await goBack();
   await page.locator('#home-stories a').click();
   await page.waitForSelector('#lab[data-story][ready]');

@@ -119,7 +119,7 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
   eachBrowser(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
     const { shows, ...stored } = release.json('store.json');
     const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
-    if (['b119abb5', '7db0c379'].includes(release.name)) last.notices = [SKIPPED_LINES];
+    if (['b119abb5', '7db0c379', 'a918ec81'].includes(release.name)) last.notices = [SKIPPED_LINES];
     const page = await open('/tests/data/pages/blank.html', NOTING);
     await page.evaluate(async ({ runs, localStorage: settings }) => {
       const { put } = await import('/tests/support/browser/run-database.js');

@@ -82,7 +82,7 @@ export async function reload(page) {
   await loaded;
 }
 
-/** Waits until the lab page has rendered its header and guide for the first run. @param {Page} page */
+/** Waits until the lab page has rendered its header for the first run. @param {Page} page */
 export async function untilHead(page) {
   await until(page, () => document.querySelector('#scenario:not([disabled])'));
 }

@@ -43,7 +43,9 @@ export async function sizeToFit({ body, pane, across, isLarge }, paint) {
     paint();
     for (let frame = 0; frame < SETTLING_FRAMES; frame += 1) await new Promise(requestAnimationFrame);
     if (fittings.get(body) !== fitting) return;
-    const scroller = /** @type {HTMLElement} */ (pane.firstElementChild);
+    const scroller = pane.firstElementChild;
+    // The slides have been closed meanwhile.
+    if (!scroller) return;
     const isTooHigh = scroller.scrollHeight > scroller.clientHeight + 1;
     const isTooWide = pane.style.getPropertyValue('--needed') !== '';
     if (size === LEAST_PX || !(isTooHigh || isTooWide)) break;

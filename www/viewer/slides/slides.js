@@ -26,19 +26,21 @@ import { cardsAcross, sizeToFit } from './size.js';
  * @property {Part[]} [printed] - by default the shown part
  * @property {{summary: string, next?: {label: string, go: () => void}}} [end] - follows the last card, except on a slide
  * @property {Record<string, string>} [answers] - the label that the reader has picked, by the `keyOf` its card. It is updated.
- * @property {(place: Place, part: Part) => void} [onMove]
+ * @property {(place: Place, part: Part) => unknown} [onMove] - the next move waits for a promise that it returns
  * @property {(error: unknown) => void} [onError] - a part could not be made
  */
 /**
- * `isAtNext`: only one card fits, and the reader has gone on to the question after the revealed one.
+ * `fitting`: how many cards are in view. `isAtNext`: only one card fits, and the reader has gone on to the question after the revealed one.
  * @typedef {ReturnType<typeof build> & {options: Options, place: Place, part: Part | null, isLarge: boolean,
- *   isAtNext: boolean, lastInView: number, answers: Record<string, string>, turn: Promise<unknown>, edition: number}} State
+ *   isAtNext: boolean, fitting: number, answers: Record<string, string>, turn: Promise<unknown>, edition: number}} State
  */
 
 /** Presentation remotes send the page keys. Elsewhere those and the others of `SLIDE_KEYS` scroll. @type {Record<string, 1 | -1>} */
 const ARROW_KEYS = { ArrowRight: 1, ArrowLeft: -1 };
 /** @type {Record<string, 1 | -1>} */
 const SLIDE_KEYS = { PageDown: 1, ArrowDown: 1, ' ': 1, PageUp: -1, ArrowUp: -1, Backspace: -1 };
+/** After a longer table a lesson's text would be below the fold, so it comes first. */
+const ROWS_ABOVE_TEXT_MAX = 6;
 const PIN_LOOKS = /** @type {import('../bar/timeline.js').TimelineData['looks']} */ ({
   news: { word: 'Card', weight: 1 },
   fault: { word: 'Fault', weight: 2 },
@@ -64,7 +66,8 @@ export function createSlides(options) {
     part: null,
     isLarge: false,
     isAtNext: false,
-    lastInView: 0,
+    // Until the cards are measured, a press must not be spent on scrolling.
+    fitting: Infinity,
     answers: options.answers ?? {},
     turn: Promise.resolve(),
     edition: 0,
@@ -160,7 +163,7 @@ function move(state, by) {
 /** @param {State} state */
 async function goOn(state) {
   const { part, card } = state.place;
-  if (hasNext(state) && !state.isAtNext && state.lastInView <= card) draw(Object.assign(state, { isAtNext: true }));
+  if (hasNext(state) && !isNextInView(state)) draw(Object.assign(state, { isAtNext: true }));
   else if (state.part?.cards[card + 1]) await show(state, { part, card: card + 1 });
   else if (part + 1 < state.options.count) await show(state, { part: part + 1, card: 0 });
 }
@@ -180,6 +183,9 @@ function hasNext(state) {
 }
 
 /** @param {State} state */
+const isNextInView = ({ fitting, isAtNext }) => fitting > 1 || isAtNext;
+
+/** @param {State} state */
 const hasEnd = ({ options, place, isLarge }) => Boolean(options.end) && !isLarge && place.part === options.count - 1;
 
 /** @param {State} state @param {Place} wanted */
@@ -197,8 +203,8 @@ async function show(state, wanted) {
   setText(state.spoken, `${verdict} ${headline}. ${text.replaceAll('**', '')}`.trim());
   // The button that had the focus is gone. Enter must not answer a question that the reader has not noticed.
   const next = /** @type {HTMLElement | null} */ (state.pane.querySelector('.prompt'));
-  if (hadFocus) (next && state.lastInView > place.card ? next : state.forward).focus({ preventScroll: true });
-  state.options.onMove?.(place, part);
+  if (hadFocus) (next && isNextInView(state) ? next : state.forward).focus({ preventScroll: true });
+  await state.options.onMove?.(place, part);
 }
 
 /** Paints the cards again, for another part or another room. @param {State} state */
@@ -208,6 +214,7 @@ function resize(state) {
   const across = cardsAcross(body, part.cards.length, isLarge);
   body.style.setProperty('--across', String(across));
   body.classList.toggle('is-crowded', across > 3);
+  body.classList.toggle('is-long', !isLarge && part.strip.nodes > ROWS_ABOVE_TEXT_MAX);
   const paint = () => draw(Object.assign(state, { edition: state.edition + 1 }));
   sizeToFit({ body, pane, across, isLarge }, paint);
 }
@@ -239,7 +246,7 @@ function draw(state) {
       current: isAtNext ? last : place.card,
       edition: `${place.part}.${state.edition}`,
       cardAt: (index) => part.cards[index] ?? null,
-      onView: (inView) => Object.assign(state, { lastInView: inView.last }),
+      onView: () => {},
     },
     () => {},
   );
@@ -256,7 +263,7 @@ function scrollToLast(state, last) {
   const fitting = Math.max(1, Math.floor((scroller.clientWidth - ruler.offsetLeft) / pitch + 0.05));
   const first = Math.max(0, Math.min(state.isAtNext ? last : state.place.card, last + 1 - fitting));
   scroller.scrollLeft = first * pitch;
-  state.lastInView = first + fitting - 1;
+  state.fitting = fitting;
 }
 
 /** Hides the cards that are not revealed yet, and adds what the reader answers or has answered. @param {State} state */
@@ -293,7 +300,7 @@ function drawBar(state, { cards }) {
   const { place, options, timeline } = state;
   const isLast = place.part === options.count - 1 && place.card === cards.length - 1;
   setAttribute(state.back, 'aria-disabled', place.part === 0 && place.card === 0 && !state.isAtNext);
-  setAttribute(state.forward, 'aria-disabled', isLast && (!hasEnd(state) || state.lastInView > place.card));
+  setAttribute(state.forward, 'aria-disabled', isLast && (!hasEnd(state) || isNextInView(state)));
   const gaps = Math.max(1, cards.length - 1);
   /** A pin gives nothing away before its card is revealed. @param {Slide} card @param {number} frame */
   const pinOf = ({ number, headline, badge, prompt }, frame) => {

@@ -225,7 +225,7 @@ export class OpenLesson {
   }
 
   /** @param {Place} place @param {LessonPart} part */
-  #onMove(place, { cards }) {
+  async #onMove(place, { cards }) {
     const card = cards[place.card];
     if (!card || this.#ending.signal.aborted) return;
     const isLast = place.part === this.#source.read.parts.length - 1 && place.card === cards.length - 1;
@@ -238,7 +238,7 @@ export class OpenLesson {
     this.#host.dataset['address'] = entry ? lessonAddress(entry.id, key) : this.#host.src ? `#${key}` : '';
     this.#announce(0);
     if (!this.#stage) return;
-    if (this.#run === this.#runKey()) void this.#stage.seek(card.frame);
+    if (this.#run === this.#runKey()) await this.#stage.seek(card.frame);
     else this.#turn();
   }
 

@@ -31,10 +31,10 @@ export async function presentRun(needs) {
     title,
     count: 1,
     partAt: () => part,
-    onMove: ({ card }) => {
+    onMove: async ({ card }) => {
       const { number = 1, frame = 0 } = cards[card] ?? {};
       host.dataset['card'] = String(number);
-      if (card !== reached()) void seek(frame);
+      if (card !== reached()) await seek(frame);
     },
   });
   const ending = new AbortController();
