@@ -56,9 +56,7 @@ fn in_line(error: Diagnostic, line: u32) -> Diagnostic {
 
 /// An answer that names rules is true if a replay with those bears out all claims, and violates no invariant.
 fn is_true(answer: &Answer, run: &LessonRun, scenario: &Scenario, seed: u64, frame: usize) -> Result<bool, Diagnostic> {
-    if let [only] = &answer.conditions[..]
-        && let Some(switches) = only.strip_prefix("rules ")
-    {
+    if let Some(switches) = answer.conditions.strip_prefix("rules ") {
         let rules = run.story_rules.as_ref().ok_or_else(|| Diagnostic::plain("Only a replay can ask for rules."))?;
         let edit = Edit::Line { keyword: "rules".to_owned(), argument: format!("{rules} {switches}") };
         let other = read_with(scenario.registry(), &edit_script(&run.script, &edit), None)?;
@@ -66,7 +64,8 @@ fn is_true(answer: &Answer, run: &LessonRun, scenario: &Scenario, seed: u64, fra
         return Ok(is_safe && false_claim_lines(run, &other, seed).is_ok_and(|found| found.is_empty()));
     }
     // Every condition is read, so that a misspelled one cannot pass for a false one.
-    answer.conditions.iter().try_fold(true, |all, claim| Ok(holds(claim, scenario, seed, frame)? && all))
+    let mut claims = answer.conditions.split(';').map(str::trim).filter(|claim| !claim.is_empty());
+    claims.try_fold(true, |all, claim| Ok(holds(claim, scenario, seed, frame)? && all))
 }
 
 /// A goal has to be met with its solution, and not without.

@@ -1,6 +1,5 @@
 //! Typed cells and diagrams of the frames that a page draws. Searches, expectations and exports never compute them.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::frame::on_disk;
@@ -42,7 +41,7 @@ struct PastStep {
 #[derive(Default)]
 pub(super) struct Drawings {
     /// Least recently used first.
-    tables: VecDeque<(Position, Arc<Table>)>,
+    tables: Vec<(Position, Arc<Table>)>,
     /// The branch of `history`, and the frame before its first step.
     history_start: (usize, usize),
     history: Vec<PastStep>,
@@ -102,15 +101,15 @@ impl Drawings {
     fn table(&mut self, timeline: &Timeline<Erased>, columns: &[(usize, &str)], frame: usize) -> Arc<Table> {
         let position = Position { frame, ..timeline.position() };
         let place = self.tables.iter().position(|(cached, _)| *cached == position);
-        let table = match place.and_then(|place| self.tables.remove(place)) {
+        let table = match place.map(|place| self.tables.remove(place)) {
             Some((_, table)) => table,
             None if position == timeline.position() || columns.is_empty() => Arc::new(draw(timeline.world(), columns)),
             None => Arc::new(draw(cursor_at(timeline, position).world(), columns)),
         };
         if self.tables.len() >= CACHED_MAX {
-            self.tables.pop_front();
+            self.tables.remove(0);
         }
-        self.tables.push_back((position, Arc::clone(&table)));
+        self.tables.push((position, Arc::clone(&table)));
         table
     }
 

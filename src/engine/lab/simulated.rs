@@ -1,6 +1,5 @@
 //! The [`Lab`] of a simulated run: a session and the views computed from it.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 use std::task::Poll;
 
@@ -57,7 +56,7 @@ impl Open {
             text,
             seed,
             seed_was_drawn,
-            contents_cache: VecDeque::new(),
+            contents_cache: Vec::new(),
             drawings: Drawings::default(),
             computed: Vec::new(),
         }))
@@ -70,7 +69,7 @@ struct SimulatedLab {
     text: String,
     seed: u64,
     seed_was_drawn: bool,
-    contents_cache: VecDeque<(Position, Arc<frame::Contents>)>,
+    contents_cache: Vec<(Position, Arc<frame::Contents>)>,
     drawings: Drawings,
     /// The computed columns that the user has added.
     computed: Vec<EachNode>,
@@ -622,9 +621,9 @@ impl SimulatedLab {
         self.session.timeline.seek(position.frame);
         let contents = Arc::new(frame::contents(self.session.timeline.world()));
         if self.contents_cache.len() >= CONTENTS_MAX {
-            self.contents_cache.pop_front();
+            self.contents_cache.remove(0);
         }
-        self.contents_cache.push_back((position, Arc::clone(&contents)));
+        self.contents_cache.push((position, Arc::clone(&contents)));
         contents
     }
 

@@ -92,9 +92,9 @@ pub struct Answer {
     pub is_right: bool,
     /// Why it is wrong.
     pub why: String,
-    /// What would be true at the table if it were right.
+    /// What would be true at the table if it were right, separated by semicolons.
     #[serde(skip)]
-    pub conditions: Vec<String>,
+    pub conditions: String,
     /// The number of its line.
     #[serde(skip)]
     pub line: u32,
@@ -160,7 +160,7 @@ pub fn read_lesson(text: &str) -> Result<Lesson, Diagnostic> {
         match (lesson.parts.last_mut(), prompts.first()) {
             (_, None) => return Err(refuse(first, "A lesson’s story needs a table, like: table The leader crashes")),
             (Some(runs), _) if first.keyword == "replay" => {
-                if runs.iter().flat_map(|run| &run.prompts).any(|prompt| prompt.goal.is_some()) {
+                if runs.last().is_some_and(|run| ends_with_goal(&run.prompts)) {
                     return Err(refuse(first, "A story ends with its goal. Begin another with a line “story”."));
                 }
                 runs.push(LessonRun { prompts, ..replay_of(story, section) });
@@ -172,7 +172,7 @@ pub fn read_lesson(text: &str) -> Result<Lesson, Diagnostic> {
             }
             _ => {
                 story = section;
-                let script = script_of(section.iter(), "");
+                let script = script_of(section, &[], "");
                 lesson.parts.push(vec![LessonRun { script, prompts, story_rules: None }]);
             }
         }
@@ -187,19 +187,22 @@ pub fn read_lesson(text: &str) -> Result<Lesson, Diagnostic> {
 fn replay_of(story: &[ScriptLine], replay: &[ScriptLine]) -> LessonRun {
     let rules = story.iter().find(|line| line.keyword == "rules");
     let rules = rules.map_or_else(|| "default".to_owned(), |line| line.args.join(" "));
-    let is_kept = |line: &&ScriptLine| match &*line.keyword {
-        "at" | "every" => true,
-        "rules" | "expect" | "verdict" => false,
-        keyword => !is_table_line(keyword) && replay.iter().all(|own| own.keyword != keyword),
-    };
-    let script = script_of(story.iter().filter(is_kept).chain(replay), &rules);
+    let script = script_of(replay, story, &rules);
     LessonRun { script, prompts: Vec::new(), story_rules: Some(rules) }
 }
 
-fn script_of<'l>(lines: impl Iterator<Item = &'l ScriptLine>, story_rules: &str) -> String {
+/// The script of a story, or of a replay after the lines that it keeps of its story.
+fn script_of(section: &[ScriptLine], story: &[ScriptLine], story_rules: &str) -> String {
+    let is_kept = |line: &&ScriptLine| match &*line.keyword {
+        "at" | "every" => true,
+        "rules" | "expect" | "verdict" => false,
+        keyword => !is_table_line(keyword) && section.iter().all(|own| own.keyword != keyword),
+    };
     let (mut script, mut number) = (String::new(), 1);
-    for line in lines {
-        script.extend((number..line.number).map(|_| '\n'));
+    for line in story.iter().filter(is_kept).chain(section) {
+        for _ in number..line.number {
+            script.push('\n');
+        }
         number = line.number;
         let (before, text) = match &*line.keyword {
             "story" if !line.args.is_empty() => ("title ".to_owned(), rest_of(line)),
@@ -207,7 +210,8 @@ fn script_of<'l>(lines: impl Iterator<Item = &'l ScriptLine>, story_rules: &str)
             keyword if LESSON_LINES.contains(&keyword) => continue,
             _ => (String::new(), &*line.text),
         };
-        script.extend([&before, text]);
+        script += &before;
+        script += text;
     }
     script + "\n"
 }
@@ -220,7 +224,7 @@ fn prompts_of(section: &[ScriptLine]) -> Result<Vec<Prompt>, Diagnostic> {
         table.iter().try_for_each(|line| prompt.read_line(line))?;
         let is_asked = !prompt.question.is_empty() && prompt.goal.is_none();
         let rights = prompt.answers.iter().filter(|answer| answer.is_right).count();
-        let problem = if prompts.last().is_some_and(|last| last.goal.is_some()) {
+        let problem = if ends_with_goal(&prompts) {
             "A story ends with its goal. Begin another with a line “story”."
         } else if prompt.goal.is_some() && (prompt.question.is_empty() || !prompt.answers.is_empty()) {
             "A goal needs a line “question” with its task, and has no answers."
@@ -237,6 +241,10 @@ fn prompts_of(section: &[ScriptLine]) -> Result<Vec<Prompt>, Diagnostic> {
     Ok(prompts)
 }
 
+fn ends_with_goal(prompts: &[Prompt]) -> bool {
+    prompts.last().is_some_and(|last| last.goal.is_some())
+}
+
 impl Prompt {
     fn read_line(&mut self, line: &ScriptLine) -> Result<(), Diagnostic> {
         match &*line.keyword {
@@ -250,9 +258,14 @@ impl Prompt {
                 if label.is_empty() || self.answers.iter().any(|answer| answer.label == label) {
                     return Err(refuse(line, "Each answer needs words of its own."));
                 }
-                let conditions = conditions.split(';').map(str::trim).filter(|it| !it.is_empty()).map(str::to_owned);
                 let (is_right, why) = (line.keyword == "right", String::new());
-                self.answers.push(Answer { label, is_right, why, conditions: conditions.collect(), line: line.number });
+                self.answers.push(Answer {
+                    label,
+                    is_right,
+                    why,
+                    conditions: conditions.trim().to_owned(),
+                    line: line.number,
+                });
             }
             "why" => append(&mut self.answers.last_mut().ok_or_else(|| misplaced(line, "wrong"))?.why, line)?,
             "goal" if self.goal.is_some() => return Err(refuse(line, "This table already has a line “goal”.")),
@@ -308,7 +321,8 @@ fn append(text: &mut String, line: &ScriptLine) -> Result<(), Diagnostic> {
     if rest_of(line).is_empty() {
         return Err(refuse(line, &format!("Expected a text after {}.", quoted(&line.keyword))));
     }
-    text.extend([if text.is_empty() { "" } else { " " }, rest_of(line)]);
+    *text += if text.is_empty() { "" } else { " " };
+    *text += rest_of(line);
     Ok(())
 }
 

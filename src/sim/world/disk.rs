@@ -4,8 +4,6 @@
 //! [`Flush`], together with the step's outward effects, so that no other node observes state that a crash could still
 //! lose. The journal makes it possible to simulate a disk that loses writes after acknowledging them.
 
-use std::collections::VecDeque;
-
 use crate::model::Model;
 use crate::node::Effect;
 
@@ -42,19 +40,19 @@ pub(super) struct Journal<D, W> {
     /// `base` after the first [`KEPT`] writes, once there are that many.
     middle: D,
     /// All writes since `base`, each with whether it is the first of its flush.
-    writes: VecDeque<(W, bool)>,
+    writes: Vec<(W, bool)>,
     apply: fn(&mut D, W),
 }
 
 impl<D: Clone, W: Clone> Journal<D, W> {
     /// Creates an empty journal for a disk.
     pub fn new(disk: D, apply: fn(&mut D, W)) -> Self {
-        Self { middle: disk.clone(), base: disk, writes: VecDeque::new(), apply }
+        Self { middle: disk.clone(), base: disk, writes: Vec::new(), apply }
     }
 
     /// Applies a write to the disk and records it.
     pub fn write(&mut self, disk: &mut D, write: W, is_first: bool) {
-        self.writes.push_back((write.clone(), is_first));
+        self.writes.push((write.clone(), is_first));
         (self.apply)(disk, write);
         if self.writes.len() == 2 * KEPT {
             self.writes.drain(..KEPT);

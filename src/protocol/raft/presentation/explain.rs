@@ -18,8 +18,11 @@ pub fn label(message: &Message) -> String {
         Message::RequestVoteResponse(_) => "✕ no",
         Message::AppendEntries(message) => {
             let index = |count: usize| message.prev_log_index.saturating_add(count as u64);
-            let labels = message.entries.iter().take(LABEL_BYTES_MAX).map(crate::presentation::appearance::entry_label);
-            let listed = labels.collect::<Vec<_>>().join(" ");
+            let mut listed = String::new();
+            for entry in message.entries.iter().take(LABEL_BYTES_MAX) {
+                listed += if listed.is_empty() { "" } else { " " };
+                listed += &crate::presentation::appearance::entry_label(entry);
+            }
             match message.entries.len() {
                 0 => "heartbeat",
                 _ if listed.len() <= LABEL_BYTES_MAX => return listed,
