@@ -62,12 +62,20 @@ fn a_false_claim_answer_or_solution_fails_at_its_line() {
         ("; not role Aïcha is leader", "", "The wrong answer “Michel” is true"),
         ("Both | role Michel Aïcha", "Both | role Tom", "The right answer “Both” is false"),
         ("; not role Aïcha is leader", "; role Aicha is leader", "Aicha"),
+        ("; not role Aïcha is leader", "; rolle Aïcha is leader", "no column “rolle”. Did you mean “role”?"),
+        ("allow      crash 2", "allow crsh 2", "The solution needs “allow crash 2”"),
         ("solution   at 10s crash follower\n", "", "The solution does not meet this goal"),
         ("role nobody is leader for 15s", "role some is leader", "met without any action"),
     ] {
         let (status, report) = run_with(old, new);
         assert!(status == Some(1) && report.contains(message), "{report}");
     }
+}
+
+#[test]
+fn a_goal_lasts_to_the_end_of_a_run_in_which_nothing_happens_any_more() {
+    let (status, report) = run_with("allow      crash 2", "solution at 9s crash follower");
+    assert_eq!(status, Some(0), "{report}");
 }
 
 #[test]

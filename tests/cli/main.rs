@@ -617,11 +617,13 @@ fn shards_merge_into_one_report() {
     let cut_off = &two[..two.len() / 2];
     let newer = two.replace("\"program\":\"", "\"program\":\"x");
     let older = two.replace("\"version\":2", "\"version\":1");
+    let stopped = print(&["--seeds", "900000", "--time-limit", "1ms", "--shard", "2/2"]);
     let plain = print(&["--seeds", "1"]);
     let texts = [
         ("1", &*one),
         ("2", &two),
         ("plain", &plain),
+        ("stopped", &stopped),
         ("other", &other),
         ("cut", cut_off),
         ("newer", &newer),
@@ -641,6 +643,7 @@ fn shards_merge_into_one_report() {
         (&["1", "cut"], "cut is truncated: it has no total line. Run this shard again."),
         (&["1", "newer"], "come from different builds of this program"),
         (&["1", "older"], "older comes from another version of this program"),
+        (&["stopped"], "stopped was stopped before its last seed"),
         (&["plain"], "plain is no shard"),
         (&["1", "other"], "are shards of different searches"),
         (&[], "a value is required"),

@@ -224,3 +224,12 @@ test('a goal from the checker that was stored before 0.3 becomes a lesson', asyn
   const task = await taskOf(challengeLesson(stored));
   assert.deepEqual(await attempt(task, stored.show), { actions: 2, spoiled: '', isMet: true });
 });
+
+test('a goal may be true already, and may have several conditions', async () => {
+  const story = 'protocol raft\nnodes a b c\nrun 40s\ntable Start\nwhen at 1s\nquestion Go\n';
+  for (const condition of ['role nobody is leader', 'term a > 50 or role nobody is leader and not term b > 50']) {
+    const task = await taskOf(`${story}goal ${condition} for 15s`);
+    const isMetBy = async (lines) => (await attempt(task, lines)).isMet;
+    assert.deepEqual([await isMetBy([]), await isMetBy(['at 2s crash a', 'at 2s crash b'])], [false, true], condition);
+  }
+});

@@ -105,8 +105,7 @@ const autosave = createAutosave({
     const former = guide ? lessonOfGuide(guide, run.hasWork) : null;
     if (former?.answers) noteProgress(former.id, { answers: former.answers });
     const place = lesson ?? former;
-    // A lesson's cards say nothing about a run that its reader has changed.
-    if (place && (place.isGoal || !run.hasWork)) resumeLesson(run, place);
+    if (place) resumeLesson(run, place);
     if (isPresented && isReload) shown().ready.then(sharing.resumePresenting, () => {});
   },
   onList: () => void library.fill(),

@@ -10,11 +10,11 @@ use super::report::{Format, Line, Report, Total};
 use crate::files::read_file;
 use crate::report::JSON_VERSION;
 use crate::system::shown;
-use crate::{CallError, Context, Status};
+use crate::{CallError, Status};
 
 struct Run {
     line: Line,
-    /// The JSON line of its failure, whose explanation may have needed a plug-in.
+    /// The JSON line of its failure.
     failure: Option<String>,
 }
 
@@ -49,6 +49,9 @@ impl ShardOutput {
             return Err(CallError::Usage(format!("{name} is no shard: write it with --json and --shard.")));
         }
         let total: Total = serde_json::from_value(last).map_err(|_| truncated())?;
+        if total.is_stopped {
+            return Err(CallError::Usage(format!("{name} was stopped before its last seed. Run this shard again.")));
+        }
         let corrupt = || CallError::Usage(format!("{name} is corrupt: its runs do not match its total line."));
         let mut runs = Vec::new();
         let mut lines = lines.into_iter();
@@ -74,7 +77,7 @@ impl ShardOutput {
 }
 
 /// Reads all shards and prints the combined report.
-pub fn merge(cx: &Context, paths: &[PathBuf], format: Format, out: &mut dyn Write) -> Result<Status, CallError> {
+pub fn merge(paths: &[PathBuf], format: Format, out: &mut dyn Write) -> Result<Status, CallError> {
     let parts = paths.iter().map(|path| ShardOutput::read(path)).collect::<Result<Vec<_>, _>>()?;
     check(&parts)?;
     let total = Total { shard: "1/1".to_owned(), ..parts[0].total.clone() };
@@ -83,7 +86,6 @@ pub fn merge(cx: &Context, paths: &[PathBuf], format: Format, out: &mut dyn Writ
     runs.sort_by_key(|run| run.line.seed.parse::<u64>().unwrap_or(u64::MAX));
     let mut report = Report::new(true, format);
     for Run { line, failure } in runs {
-        let failure = if format == Format::Text { line.explain(cx, format) } else { failure };
         report.add(&line, failure.as_deref(), out)?;
     }
     report.finish(|| total, out)

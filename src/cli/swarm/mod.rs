@@ -6,6 +6,7 @@ mod report;
 mod shard;
 mod source;
 
+use std::cell::Cell;
 use std::io::Write;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
@@ -94,13 +95,12 @@ pub struct Swarm {
 impl Swarm {
     pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         if !self.shards.is_empty() {
-            return merge::merge(cx, &self.shards, self.format(Shard::default()), out);
+            return merge::merge(&self.shards, self.format(Shard::default()), out);
         }
         let shard = Shard::read(self.shard.as_deref(), |name| std::env::var(name).ok()).map_err(CallError::Usage)?;
         let (first, count) = self.seed_range();
         let sources = self.sources(cx)?;
-        // A shard that is stopped has no totals, so that it cannot be merged.
-        let stop = shard.is_whole().then(Interrupt::catch).transpose()?;
+        let stop = Interrupt::catch()?;
         let began = Instant::now();
         let seeds = || (0..count).map(|offset| first.wrapping_add(offset)).filter(|seed| shard.has(*seed)).enumerate();
         let due = |seed: u64| {
@@ -108,9 +108,14 @@ impl Swarm {
             let has_sockets = offset < SOCKETS_PERIOD as u64 || offset.is_multiple_of(SOCKETS_PERIOD as u64);
             sources.iter().filter(move |source| has_sockets || !self.is_thinned(source))
         };
-        let is_stopped = || stop.as_ref().is_some_and(Interrupt::is_requested);
         let is_late = || self.time_limit_ms.is_some_and(|limit_ms| began.elapsed().as_millis() >= limit_ms.into());
-        let wanted = seeds().take_while(|(nth, _)| !is_stopped() && (*nth == 0 || !is_late()));
+        let is_stopped = Cell::new(false);
+        let wanted = seeds().take_while(|(nth, _)| {
+            let is_due = !stop.is_requested() && (*nth == 0 || !is_late());
+            // Without a number of seeds, the time limit is the end that was asked for.
+            is_stopped.set(!is_due && (stop.is_requested() || self.seeds.is_some()));
+            is_due
+        });
         if self.is_show {
             for (_, seed) in wanted {
                 for source in due(seed) {
@@ -155,8 +160,9 @@ impl Swarm {
                         first_failure.get_or_insert_with(|| judged.script.clone());
                         judged.script = self.annotated(cx, source, &judged);
                     }
-                    let line = Line::new(source, seed, judged);
-                    report.add(&line, line.explain(cx, self.format(shard)).as_deref(), out)?;
+                    let mut line = Line::new(source, seed, judged);
+                    let failure = line.explain(cx);
+                    report.add(&line, failure.as_deref(), out)?;
                     self.save(source, &line)?;
                 }
             }
@@ -172,9 +178,12 @@ impl Swarm {
             program: report::program(),
             description: self.description(),
             shard: shard.to_string(),
+            is_stopped: is_stopped.get(),
             ..Total::default()
         };
-        report.finish(total, out)
+        let status = report.finish(total, out)?;
+        // So that a scheduler runs the shard again.
+        Ok(if is_stopped.get() && !shard.is_whole() { Status::Invalid } else { status })
     }
 
     fn format(&self, shard: Shard) -> Format {

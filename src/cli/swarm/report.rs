@@ -52,6 +52,9 @@ pub struct Line {
     /// The script of a run that has not passed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub script: Option<String>,
+    /// The explanation of a failure, as comments. It may have needed a plug-in, which `--merge` does not load.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    comments: Option<String>,
 }
 
 /// The JSON line that follows that of a failed run.
@@ -90,6 +93,7 @@ impl Line {
             goals: sample,
             variant: Some(source.variant(seed)).filter(|number| *number > 0),
             script: evidence.is_none().then_some(script),
+            comments: None,
         }
     }
 
@@ -102,14 +106,12 @@ impl Line {
         self.script.as_deref().filter(|_| self.outcome().violation().is_some())
     }
 
-    /// Its script and the explanation, as a script or as a line of JSON, if it has failed.
-    pub fn explain(&self, cx: &Context, format: Format) -> Option<String> {
+    /// If it has failed, adds the explanation, and returns the JSON line of the failure.
+    pub fn explain(&mut self, cx: &Context) -> Option<String> {
+        let explained = explanation::of_script(cx, self.failure()?);
+        self.comments = explained.as_ref().map(|it| explanation::text(it, "# "));
         let script = self.failure()?;
-        let explained = explanation::of_script(cx, script);
-        if format == Format::Text {
-            return Some(format!("{script}{}", explained.map(|it| explanation::text(&it, "# ")).unwrap_or_default()));
-        }
-        let Self { source, seed, .. } = self;
+        let Self { source, seed, .. } = &*self;
         let explanation = explained.as_ref();
         Some(to_json(&FailureLine { version: JSON_VERSION, kind: "failure", source, seed, script, explanation }))
     }
@@ -152,8 +154,11 @@ impl Report {
         if self.format == Format::JsonOfEveryRun {
             writeln!(out, "{}", to_json(line))?;
         }
-        if let Some(failure) = failure {
-            writeln!(out, "{failure}")?;
+        if let Some((script, json)) = line.failure().zip(failure) {
+            match self.format {
+                Format::Text => writeln!(out, "{script}{}", line.comments.as_deref().unwrap_or_default())?,
+                Format::Json | Format::JsonOfEveryRun => writeln!(out, "{json}")?,
+            }
         }
         Ok(out.flush()?)
     }
@@ -186,6 +191,9 @@ pub struct Total {
     pub program: String,
     pub description: String,
     pub shard: String,
+    /// A signal or the time limit has ended it before its last seed.
+    #[serde(rename = "isStopped")]
+    pub is_stopped: bool,
     #[serde(flatten)]
     pub totals: Totals,
 }

@@ -3,11 +3,11 @@
 //! A claim is a search query that has to be true at its table. With `earlier`, `never`, `later` or `end` before it, it is
 //! about the steps up to the table, those after it, or the last one. The protocols' wasm modules do not contain this.
 
-use super::query::Query;
+use super::query::{Query, RELATIONS};
 use super::written::written_tables;
 use crate::erased::Erased;
 use crate::scenario::lesson::{Answer, Goal, LessonRun, Prompt};
-use crate::scenario::{Diagnostic, Edit, Run, Scenario, edit_script, measure_fully, read_with};
+use crate::scenario::{Diagnostic, Edit, Run, Scenario, edit_script, measure_fully, nearest_word, read_with};
 
 /// The false claims of a run, and the answers that it contradicts. `scenario` is what its script parses to.
 ///
@@ -72,21 +72,53 @@ fn is_true(answer: &Answer, run: &LessonRun, scenario: &Scenario, seed: u64, fra
 fn check_goal(goal: &Goal, run: &LessonRun, scenario: &Scenario, seed: u64, frame: usize) -> Result<(), Diagnostic> {
     let is_met = |scenario: &Scenario| -> Result<bool, Diagnostic> {
         let steps = steps_of(&goal.condition, scenario, seed)?;
-        let after = steps.get(frame..).unwrap_or_default();
+        let after = steps.get(frame.saturating_sub(usize::from(goal.for_ms > 0.0))..).unwrap_or_default();
         let mut since_ms = None;
-        Ok(after.iter().any(|step| {
+        Ok(after.iter().enumerate().any(|(index, step)| {
             since_ms = step.is_true.then(|| since_ms.unwrap_or(step.time_ms));
-            since_ms.is_some_and(|since_ms| (step.time_ms - since_ms) as f64 >= goal.for_ms)
+            let until_ms = after.get(index + 1).map_or(scenario.end_ms(), |next| next.time_ms);
+            since_ms.is_some_and(|since_ms| until_ms.saturating_sub(since_ms) as f64 >= goal.for_ms)
         }))
     };
     if is_met(scenario)? {
         return Err(Diagnostic::plain("This goal is met without any action."));
     }
+    check_allowed(goal)?;
     let solved = read_with(scenario.registry(), &format!("{}{}\n", run.script, goal.solution.join("\n")), None)?;
     match goal.solution.is_empty() || is_met(&solved)? {
         true => Ok(()),
         false => Err(Diagnostic::plain("The solution does not meet this goal before the run ends.")),
     }
+}
+
+/// A reader has to be allowed to do what the solution does.
+fn check_allowed(goal: &Goal) -> Result<(), Diagnostic> {
+    let verbs = Vec::from_iter(goal.solution.iter().filter_map(|line| line.split(' ').nth(2)));
+    for verb in verbs.iter().filter(|verb| **verb != "deliver" && !goal.allowed.is_empty()) {
+        let allowed = goal.allowed.iter().find(|(own, _)| own == verb).map_or(0, |(_, times)| *times as usize);
+        let needed = verbs.iter().filter(|other| *other == verb).count();
+        if needed > allowed {
+            return Err(Diagnostic::plain(format!("The solution needs “allow {verb} {needed}”.")));
+        }
+    }
+    Ok(())
+}
+
+/// A term that is no condition searches the text, so one with a misspelled column would just be false.
+fn check_columns(query: &str, scenario: &Scenario) -> Result<(), Diagnostic> {
+    let columns = Vec::from_iter(scenario.info()?.columns.iter().map(|column| column.id));
+    for term in query.split(" or ").flat_map(|clause| clause.split(" and ")) {
+        let words = Vec::from_iter(term.strip_prefix("not ").unwrap_or(term).split_whitespace());
+        if let [first, _, rest @ ..] = &words[..]
+            && rest.iter().any(|word| RELATIONS.contains(word))
+            && !columns.contains(first)
+            && !matches!(*first, "answer" | "count")
+            && let Some(column) = nearest_word(first, &columns)
+        {
+            return Err(Diagnostic::plain(format!("There is no column “{first}”. Did you mean “{column}”?")));
+        }
+    }
+    Ok(())
 }
 
 fn holds(claim: &str, scenario: &Scenario, seed: u64, frame: usize) -> Result<bool, Diagnostic> {
@@ -115,6 +147,7 @@ struct Step {
 
 /// Plays the script, and evaluates a query at each frame from the first.
 fn steps_of(query: &str, scenario: &Scenario, seed: u64) -> Result<Vec<Step>, Diagnostic> {
+    check_columns(query, scenario)?;
     let mut run = Run::<Erased>::new(scenario, seed)?;
     let mut query = Query::read(scenario, run.timeline(), query)?;
     let mut steps = Vec::new();

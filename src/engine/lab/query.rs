@@ -22,7 +22,7 @@ use super::query_syntax::{self, Clause};
 use super::words::{explain, mark_word};
 
 /// The comparison operators of a condition.
-const RELATIONS: [&str; 6] = ["is", "has", "lacks", "starts", ">", "<"];
+pub(super) const RELATIONS: [&str; 6] = ["is", "has", "lacks", "starts", ">", "<"];
 /// The initial capacity for a frame's text, enough for most frames.
 const TEXT_CAPACITY: usize = 512;
 

@@ -1,6 +1,6 @@
 // Lessons on the page: addresses, questions, goals, progress, sharing and presenting.
 //
-// Needs: page, raft, watercraft, itchain, pocket, checker, editor, plugin
+// Needs: page, raft, watercraft, itchain, pocket, checker, editor, plugin, step-raft, step-watercraft, step-itchain, step-pocket
 
 import assert from 'node:assert/strict';
 import { cardsOf } from '../../../www/lab/run/lessons/address.js';
@@ -236,6 +236,8 @@ eachBrowser('on a phone, Forward stops at a question before it reveals the card'
   await untilCards(page, 2, `${LESSON}/1.2`);
   await answer(page, 'Both');
   await poll(() => isInView('.slides [aria-current] .verdict')).ok();
+  await press(page, '.slides .back');
+  await poll(() => isInView('.prompt-body')).ok('Back returns to the question');
   await poll(() => pageOverflow(page)).equal(0);
   await assertAccessible(page);
 });
@@ -274,6 +276,38 @@ eachBrowser('a teacher’s lesson shows its messages moving, and says at once th
   const line = EXAMPLE.split('\n').findIndex((text) => text.includes('at 1.2s')) + 1;
   await poll(() => page.$eval('#diagnostic', (one) => one.textContent)).match(new RegExp(`Line ${line}: The run ends`));
 });
+
+eachBrowser(
+  'a reload keeps a teacher’s lesson, and Show me neither loses an attempt nor earns a star',
+  async (scene) => {
+    const page = await scene.open();
+    await untilHead(page);
+    await drop(page, EXAMPLE);
+    await answer(page, 'Both');
+    await untilCards(page, 2);
+    await reload(page);
+    await untilCards(page, 2);
+    await page.keyboard.press('p');
+    await untilInShadow(page, '#lab >>> .is-large');
+    await page.keyboard.press('End');
+    await poll(async () => (await slidesOf(page))?.cards).deepEqual(['The cluster has a leader']);
+    await page.keyboard.press('ArrowLeft');
+    await untilCards(page, 3);
+    await page.keyboard.press('End');
+    await untilCards(page, 1);
+    await page.keyboard.press('Escape');
+    await poll(() => score(page)).equal('Goal · 0 actions · par 2');
+
+    await ask(page, (element) => element.act('crash Tom'));
+    await poll(() => score(page)).equal('Goal · 1 action · par 2');
+    await pressInGoal(page, 'Show me');
+    await poll(() => score(page)).equal('One solution');
+    await untilStoredRun(page, (text) => text.includes('crash follower'));
+    await reload(page);
+    await poll(() => score(page)).equal('One solution');
+    await untilStoredRun(page, (text) => text.includes('crash Tom'));
+  },
+);
 
 eachBrowser.slow('a goal counts actions, gives hints, survives a reload, and earns stars', async ({ open }) => {
   const page = await open(LESSON_ONE, { width: 1366, height: 768 });

@@ -119,8 +119,20 @@ export const withoutFrameNumber = ({ text, frame }) => ({ text: text.replace(` (
 export const isUntitledTrace = ({ module, title }) =>
   module === 'trace' && ['A trace', 'Client history'].includes(title);
 
-/** @param {string} condition */
-export const negated = (condition) => (condition.startsWith('not ') ? condition.slice(4) : `not ${condition}`);
+/** Each `or` between terms that are joined by `and` multiplies the clauses of a negation. */
+const CLAUSES_MAX = 64;
+
+/** The opposite of a search query, in which `and` binds tighter than `or`. @param {string} condition */
+export function negated(condition) {
+  /** @type {string[][]} */
+  let clauses = [[]];
+  for (const clause of condition.split(' or ')) {
+    const terms = clause.split(' and ').map((term) => (term.startsWith('not ') ? term.slice(4) : `not ${term}`));
+    if (clauses.length * terms.length > CLAUSES_MAX) throw new Error('This condition has too many “and” and “or”.');
+    clauses = clauses.flatMap((before) => terms.map((term) => [...before, term]));
+  }
+  return clauses.map((terms) => terms.join(' and ')).join(' or ');
+}
 
 /** A panic has a location and a message; running out of memory has neither. @param {Error} error */
 export const isPanic = ({ message }) => message.includes('panicked at');

@@ -19,7 +19,7 @@ import { awaitedRole } from '../../lab/run/request-defaults.js';
 
 /** @typedef {import('../runs/runs.js').Run} Run */
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'warn'> & {onList: () => void}} Page */
-/** The place of a run in a lesson. Only one that is not built in has its `text`. @typedef {{id: string, text: string, card: string, isGoal: boolean}} InLesson */
+/** The place of a run in a lesson. Only one that is not built in has its `text`. @typedef {{id: string, text: string, card: string, isGoal: boolean, showsSolution?: boolean}} InLesson */
 
 /** @param {Page} page */
 async function listed({ catalog, onList }) {
@@ -33,9 +33,13 @@ export function followLessons(page, { present, onMove }) {
   document.addEventListener('lab-lesson', (event) => {
     const run = runs.shown();
     if (event.target !== run.element) return;
-    const { id, text, card, isGoal, isDone, stars, answers } =
-      /** @type {CustomEvent<import('../../lab/element/lesson/lesson.js').Progress>} */ (event).detail;
-    run.lesson = { id, text: id ? '' : text, card, isGoal };
+    const { detail } = /** @type {CustomEvent<import('../../lab/element/lesson/lesson.js').Progress | null>} */ (event);
+    if (!detail) {
+      run.lesson = null;
+      return;
+    }
+    const { id, text, card, isGoal, showsSolution, isDone, stars, answers } = detail;
+    run.lesson = { id, text: id ? '' : text, card, isGoal, showsSolution };
     if (id) {
       noteProgress(id, { card, isDone, stars, answers });
       Object.assign(answers, progressIn(id).answers);
@@ -110,6 +114,7 @@ export function resumeLesson(run, lesson) {
   if (id) element.tour = `${id}/${card}`;
   else element.script = text;
   element.dataset['card'] = card;
+  element.toggleAttribute('data-solution', Boolean(lesson.showsSolution));
 }
 
 /** Makes a lesson of a checker's result. @param {Page} page @param {import('../../lab/run/lessons/found-goal.js').Find} find */

@@ -71,6 +71,10 @@ export function createAutosave(options) {
   });
   for (const name of CHANGES)
     document.addEventListener(name, ({ target }) => target === runs.shown().element && changed(autosave));
+  document.addEventListener(
+    'lab-attempt-end',
+    ({ target }) => target === runs.shown().element && keepAttempt(autosave),
+  );
   document.addEventListener('lab-error', ({ target }) => {
     const run = runs.shown();
     if (target === run.element && run !== autosave.current && !run.element.lab) turnTo(autosave, null);
@@ -161,6 +165,19 @@ function turnTo(autosave, run) {
   if (before && before !== run && writer.slots.has(before)) writer.save(before, false);
 }
 
+/** Stores the shown run as one of its own, because its element is about to open another. @param {Autosave} autosave */
+function keepAttempt({ runs, writer, stored }) {
+  const run = runs.shown();
+  writer.save(run, false);
+  const entry = writer.slots.get(run)?.entry;
+  if (entry) {
+    const key = store.newKey();
+    void writer.put(run, null, { [key]: entry });
+    stored.list(key, entry);
+  }
+  Object.assign(run, { hasWork: false, given: null });
+}
+
 /** Saves every run that is not known to be stored as it is. @param {Autosave} autosave */
 function flush({ runs, writer, current }) {
   if (!store.isSaving()) return;
@@ -216,6 +233,8 @@ function firstPast(autosave) {
     if (!chosen || first !== autosave.runs.shown()) return null;
     const { record, ...handlers } = take(autosave, chosen.run, chosen.isReload);
     Object.assign(past, handlers);
+    // The element opens again for the lesson.
+    if (first.lesson) first.element.past = past;
     return record;
   };
   past.record = continued();

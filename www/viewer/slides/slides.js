@@ -172,8 +172,10 @@ async function goOn(state) {
 async function goBack(state) {
   const { part, card } = state.place;
   if (state.isAtNext) draw(Object.assign(state, { isAtNext: false }));
-  else if (card > 0) await show(state, { part, card: card - 1 });
-  else if (part > 0) await show(state, { part: part - 1, card: Infinity });
+  else if (card > 0) {
+    await show(state, { part, card: card - 1 });
+    if (hasNext(state) && !isNextInView(state)) draw(Object.assign(state, { isAtNext: true }));
+  } else if (part > 0) await show(state, { part: part - 1, card: Infinity });
 }
 
 /** Whether something stands after the last revealed card: a question, a button, or the lesson's end. @param {State} state */
@@ -196,7 +198,7 @@ async function show(state, wanted) {
   const place = { part: index, card: Math.max(0, Math.min(part.cards.length - 1, wanted.card)) };
   const hadFocus = state.pane.matches(':focus-within');
   Object.assign(state, { part, place, isAtNext: false });
-  if (isOtherPart) resize(state);
+  if (isOtherPart || state.fitting === Infinity) resize(state);
   else draw(state);
   const { headline = '', text = '' } = part.cards[place.card] ?? {};
   const verdict = state.pane.querySelector('[aria-current] .verdict')?.textContent ?? '';

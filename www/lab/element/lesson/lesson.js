@@ -22,8 +22,9 @@ import { createSlides, keyOf, placeOf } from '../../../viewer/slides/slides.js';
 /** @typedef {import('../../../viewer/slides/slides.js').Place} Place */
 /**
  * The detail of the event `lab-lesson`, by which the lab's page follows a reader. `id` is empty unless the lesson is built
- * in. At the first event, the page may add to `answers`.
- * @typedef {{id: string, text: string, card: string, isGoal: boolean, isDone: boolean, stars: number,
+ * in. At the first event, the page may add to `answers`. The detail is null once the run no longer belongs to the lesson.
+ * The event `lab-attempt-end` says that a run with a reader's actions is about to be replaced.
+ * @typedef {{id: string, text: string, card: string, isGoal: boolean, showsSolution: boolean, isDone: boolean, stars: number,
  *   answers: Record<string, string>}} Progress
  */
 
@@ -73,7 +74,7 @@ export class OpenLesson {
   #shown = null;
   /** The run that the element has, or is opening. */
   #run = '';
-  #showsSolution = false;
+  #showsSolution;
   /** Of the open stage. @type {(Needs<'send' | 'showError'> & {seek: (frame: number) => Promise<void>}) | null} */
   #stage = null;
 
@@ -86,6 +87,8 @@ export class OpenLesson {
     this.#host = host;
     this.#options = options;
     this.#source = source;
+    this.#showsSolution = host.hasAttribute('data-solution');
+    host.removeAttribute('data-solution');
     const { entry, read } = source;
     const title = read.title || 'A lesson';
     const next = entry?.next ? { label: 'Next lesson', go: () => this.#toLesson(entry.next) } : undefined;
@@ -123,7 +126,7 @@ export class OpenLesson {
   /** The run of the selected card. Its words fit no other, so the attributes that would change it are ignored. @param {Wanted} given */
   async wanted(given) {
     const { place, card } = this.#selected();
-    const goal = card.prompt?.goal;
+    const goal = this.#goal();
     const script = this.#source.read.parts[place.part]?.[card.run]?.script ?? '';
     const text = script.replace(/\n{3,}/g, '\n\n').trimStart();
     const fixed = {
@@ -135,8 +138,9 @@ export class OpenLesson {
       seed: null,
       isRealTime: false,
     };
+    const past = goal && !this.#showsSolution ? given.past : null;
     /** @type {Wanted} */
-    const wanted = { ...given, ...fixed, text, frame: card.frame, startAt: '', past: goal ? given.past : null };
+    const wanted = { ...given, ...fixed, text, frame: card.frame, startAt: '', past };
     this.#run = this.#runKey();
     if (!goal) return { ...wanted, engine: /** @type {const} */ ('in-page') };
     if (this.#host.controls !== 'full') {
@@ -156,8 +160,9 @@ export class OpenLesson {
   /** Shows the slides or the goal on a new stage. @param {Needs<'root' | 'signal' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'send' | 'showError'>} needs */
   mount(needs) {
     const { place, card, isLast } = this.#selected();
-    const { root, shown, signal } = needs;
-    const seek = followRun({ ...needs, host: this.#host }, () => card.prompt?.goal || this.#follow(needs));
+    const { root, lab, shown, signal } = needs;
+    const goal = this.#goal();
+    const seek = followRun({ ...needs, host: this.#host }, () => goal || this.#follow(needs));
     this.#stage = { ...needs, seek };
     signal.addEventListener('abort', () => {
       this.#stage = null;
@@ -165,9 +170,12 @@ export class OpenLesson {
     });
     const own = { slides: this.#slides, sheet: this.#source.sheet, signal: this.#ending.signal };
     mountSlides({ ...needs, host: this.#host }, own);
-    const goal = card.prompt?.goal;
     this.#slides.container.hidden = Boolean(goal);
-    shown.slides = goal ? null : { ...this.#slides, allParts: () => this.allParts() };
+    const setLarge = (/** @type {boolean} */ isLarge) => {
+      this.#slides.setLarge(isLarge);
+      if (this.#run !== this.#runKey()) void this.#slides.go(this.#slides.place());
+    };
+    shown.slides = goal ? null : { ...this.#slides, setLarge, allParts: () => this.allParts() };
     shown.hasGoal = Boolean(goal);
     // A card may have been revealed while its run was opening.
     if (this.#run !== this.#runKey()) this.#turn();
@@ -176,13 +184,25 @@ export class OpenLesson {
     const next = this.#source.entry?.next;
     const isFirst = place.part === 0 && place.card === 0;
     const task = { goal, words: card.prompt?.question ?? '', start: card.frame, showsSolution: this.#showsSolution };
+    const endAttempt = () => {
+      if (lab.actions().length > 0) this.#host.dispatchEvent(new CustomEvent('lab-attempt-end', { bubbles: true }));
+    };
+    const leaveFor = (/** @type {Place} */ other) => () => {
+      endAttempt();
+      void this.#slides.go(other);
+    };
+    const before = place.card > 0 ? { ...place, card: place.card - 1 } : { part: place.part - 1, card: Infinity };
     createGoal({ ...needs, root }, task, {
-      restart: (withSolution) => this.#turn(withSolution),
+      restart: (withSolution) => {
+        endAttempt();
+        this.#turn(withSolution);
+        this.#announce(0);
+      },
       onMet: (stars) => this.#announce(stars),
-      back: isFirst ? null : () => void this.#slides.move(-1),
+      back: isFirst ? null : leaveFor(before),
       next: isLast
         ? (next && { label: 'Next lesson', go: () => this.#toLesson(next) }) || null
-        : { label: 'Continue', go: () => void this.#slides.go({ part: place.part + 1, card: 0 }) },
+        : { label: 'Continue', go: leaveFor({ part: place.part + 1, card: 0 }) },
     });
   }
 
@@ -193,6 +213,7 @@ export class OpenLesson {
     if (lab.actions().length > 0) {
       shown.slides = null;
       this.close();
+      this.#host.dispatchEvent(new CustomEvent('lab-lesson', { detail: null, bubbles: true }));
       void send({ do: 'redraw' });
       return;
     }
@@ -205,10 +226,15 @@ export class OpenLesson {
     return this.#shown;
   }
 
+  /** The selected card's goal. It needs the tools, so on a slide its card is like any other. */
+  #goal() {
+    return this.#host.hasAttribute('data-present') ? null : this.#selected().card.prompt?.goal;
+  }
+
   /** A goal has a stage of its own. */
   #runKey() {
     const { place, card } = this.#selected();
-    return `${place.part} ${card.run} ${Boolean(card.prompt?.goal)}`;
+    return `${place.part} ${card.run} ${Boolean(this.#goal())}`;
   }
 
   /** @param {number} index */
@@ -233,7 +259,8 @@ export class OpenLesson {
     const { entry } = this.#source;
     const key = keyOf(place);
     this.#host.dataset['card'] = key;
-    this.#host.dataset['lesson'] = card.prompt?.goal ? 'goal' : '';
+    this.#host.dataset['lesson'] = this.#goal() ? 'goal' : '';
+    this.#showsSolution &&= Boolean(this.#goal());
     // Only a file has an address to which a card can be added.
     this.#host.dataset['address'] = entry ? lessonAddress(entry.id, key) : this.#host.src ? `#${key}` : '';
     this.#announce(0);
@@ -246,10 +273,10 @@ export class OpenLesson {
   #announce(stars) {
     const { place, card, isLast } = this.#selected();
     const { entry, text } = this.#source;
-    const isGoal = Boolean(card.prompt?.goal);
-    const isDone = isLast && (!isGoal || stars > 0);
+    const isDone = isLast && (!card.prompt?.goal || stars > 0);
+    const where = { id: entry?.id ?? '', text, card: keyOf(place), isGoal: Boolean(this.#goal()) };
     /** @type {Progress} */
-    const detail = { id: entry?.id ?? '', text, card: keyOf(place), isGoal, isDone, stars, answers: this.#answers };
+    const detail = { ...where, showsSolution: this.#showsSolution, isDone, stars, answers: this.#answers };
     this.#host.dispatchEvent(new CustomEvent('lab-lesson', { detail, bubbles: true }));
   }
 

@@ -55,9 +55,13 @@ export async function attemptAt(lab, goal, start) {
 
 /** @param {Lab} lab @param {Goal} goal @param {number} start */
 async function frameOfGoal(lab, { condition, forMs }, start) {
-  const rises = (await lab.search(condition)).filter(({ frame }) => frame > start);
+  const all = await lab.search(condition);
+  const rises = all.filter(({ frame }) => frame > start).map(({ frame, timeMs }) => ({ frame, timeMs }));
   if (forMs === 0) return rises[0]?.frame ?? null;
   const falls = await lab.search(negated(condition));
+  const lastOf = (/** @type {typeof all} */ hits) => hits.findLast(({ frame }) => frame <= start)?.frame ?? -1;
+  // What is true already has to be kept true from the start on.
+  if (lastOf(all) > lastOf(falls)) rises.unshift({ frame: start, timeMs: lab.frame({ frame: start }).timeMs });
   const lasting = rises.find(({ frame, timeMs }) => {
     const endMs = falls.find((fall) => fall.frame > frame)?.timeMs ?? lab.status().endMs;
     return endMs - timeMs >= forMs;
