@@ -187,7 +187,9 @@ function shownIn(table, caption) {
     return mark ? `${words} (${mark})` : words;
   };
   const rows = [...table.querySelectorAll('tr')].map((row) => [...row.children].map(wordsOf));
-  const shared = (rows[0] ?? []).flatMap((head, at) => (['Node', 'Role', 'Term'].includes(head) ? [at] : []));
+  const shared = (rows[0] ?? []).flatMap((head, at) => (at === 0 || ['Role', 'Term'].includes(head) ? [at] : []));
+  // A card has no heading above its names.
+  rows[0][0] = 'Node';
   return {
     rows: rows.map((row) => shared.map((at) => row[at]).join(' | ')).sort(),
     // A card's headline is a paragraph of its own, without a full stop.
@@ -218,7 +220,7 @@ eachBrowser.short('the lab that a script asks for has the figure’s headers, ce
   for (const [place, moments] of written.entries()) {
     for (const [at, moment] of moments.entries()) {
       if (at > 0) {
-        await page.click(`.lab-embed:nth-of-type(${place + 1}) consensus-lab >>> .clock`);
+        await page.click(`.lab-embed:nth-of-type(${place + 1}) consensus-lab >>> .slides .title`);
         const frame = () => page.$$eval('consensus-lab', (labs, one) => /** @type {any} */ (labs[one]).frame, place);
         const before = await frame();
         await page.keyboard.press('ArrowRight');
@@ -229,11 +231,17 @@ eachBrowser.short('the lab that a script asks for has the figure’s headers, ce
           'consensus-lab',
           (labs, one) => {
             const part = (/** @type {string} */ selector) => labs[one]?.shadowRoot?.querySelector(selector);
+            const slide = part('.slides .moment[aria-current]');
+            if (slide)
+              return shownIn(slide.querySelector('table'), [...slide.querySelectorAll('.caption > :is(h3, p)')]);
             return shownIn(/** @type {Element} */ (part('table.state')), [part('.story .caption > p')]);
           },
           place,
         );
-      await poll(live).deepEqual(moment, BLOCKS[place]);
+      // The first slide has no card before it, so it marks no change.
+      const isFirstSlide = moments.length > 1 && at === 0;
+      const rows = moment.rows.map((row) => (isFirstSlide ? row.replaceAll(' (changed)', '') : row));
+      await poll(live).deepEqual({ ...moment, rows }, BLOCKS[place]);
     }
   }
 });

@@ -62,13 +62,13 @@ export const CHECKS = {
 
   '--output writes shards that --merge reads, and does not overwrite them'(setup) {
     mkdirSync(path.join(setup.cwd, 'shards'));
-    const sweep = 'swarm --json --protocol watercraft --transport direct --faults latency --seeds 2 --shard 1/1';
+    const sweep = 'swarm --json --protocol watercraft --transport direct --faults latency --seeds 2 --every-run';
     lab(setup, `${sweep} --output shards/1.json`);
     const { stderr } = lab(setup, 'swarm --merge shards/*.json --output ./shards/1.json', { status: 2 });
     assert.match(stderr, /is also an input/);
     writeFileSync(path.join(setup.cwd, 'total.txt'), '1 passed, 0 failed\n');
     assert.equal(lab(setup, 'swarm --merge shards/*.json --output total.txt').stdout, '');
-    assert.match(readFileSync(path.join(setup.cwd, 'total.txt'), 'utf8'), /^2 passed, 0 failed/m);
+    assert.match(readFileSync(path.join(setup.cwd, 'total.txt'), 'utf8'), /^# 2 passed, 0 failed/m);
   },
 
   '--output writes UTF-8 that is not wrapped for the console'(setup) {
