@@ -53,7 +53,7 @@ export function allLessons() {
       cards: stories.map((story) => argumentsOf(story, 'table').length),
       switches: argumentsOf(text, 'replay').flatMap((line) => line.replaceAll('ladder', '').match(/\w+/g) ?? []),
       // Only the command line checks claims.
-      text: text.replace(/^(claim |#).*\n/gm, '').replace(/^(\w+) +/gm, '$1 '),
+      text: text.replace(/^(claim |#).*\n|(?<=^(right|wrong) .*?) *\|.*/gm, '').replace(/^(\w+) +/gm, '$1 '),
     };
   });
 }

@@ -254,7 +254,7 @@ async function bind(key, workspace, stamp, tool) {
   // Plug-ins run in QuickJS, which is an npm package.
   if (key === PLUGIN) await ensureNodeModules();
   if (isBuiltIn(stamp, key, workspace, 'release')) {
-    await shrink(moduleOf(key), moduleOf(key), [...workspace.modules, PLUGIN].includes(key) ? glue : undefined);
+    await shrink(moduleOf(key), moduleOf(key), [...workspace.modules, PLUGIN, ALL].includes(key) ? glue : undefined);
   }
   writeFileSync(`${kept}.js`, glue);
   if (key === TRACE) {
