@@ -2,7 +2,7 @@
 //! for each one found, and a table of all rules, in Markdown for people and in JSON for programs such as the page.
 //!
 //! For a rule without a counterexample, the table states the rule's purpose and measures its effect in a scenario that
-//! the rule fixes. If that scenario violates a property, the table notes that the search missed a counterexample.
+//! the rule fixes. If that script violates a property, the table notes that the search missed a counterexample.
 
 use std::fs;
 use std::io::Write;
@@ -310,8 +310,8 @@ fn table(protocol: &str, rows: &[String]) -> String {
     let others = section(false);
     if !others.is_empty() {
         text += "\n## Rules without a counterexample\n\n\
-         The search found none, which does not prove that none exists. The last column compares the linked scenario without the rule and \
-         with it. If that scenario violates a property, the rule is marked as missed by the search.\n\n\
+         The search found none, which does not prove that none exists. The last column compares the linked script without the rule and \
+         with it. If that script violates a property, the rule is marked as missed by the search.\n\n\
          | rule | title | without it | measured |\n|---|---|---|---|\n";
     }
     text + &others
@@ -355,7 +355,7 @@ fn found_row(rule: &Rule, file: &str, Searched { known, report, seed }: &Searche
 
 fn describe(effect: &RuleEffect) -> String {
     if let Some(property) = effect.violated {
-        return format!("**Missed by the search:** the scenario violates `{property}`.");
+        return format!("**Missed by the search:** the script violates `{property}`.");
     }
     let observed = effect.observed.each_ref().map(|text| text.trim_end_matches('.'));
     let difference = match effect.met_at_ms.map(|ms| ms.map(write_duration_ms)) {

@@ -88,17 +88,17 @@ pub fn is_trace(text: &str) -> bool {
 /// What a file that was given to the wrong command is, and the command that takes it.
 pub fn advice(kind: FileKind, text: &str) -> &'static str {
     match kind {
-        FileKind::Script => "This is a scenario: play it with “consensus-lab run FILE”.",
+        FileKind::Script => "This is a script: play it with “consensus-lab run FILE”.",
         FileKind::SavedRun => "This is a saved run: play it with “consensus-lab run FILE”.",
         FileKind::History => "This is a client history: check it with “consensus-lab linearizability FILE”.",
         FileKind::Trace if is_trace(text) => {
-            "This is a trace: print it with “consensus-lab trace FILE”, or see its cards with “serve” or “render”."
+            "This is a trace: print it with “consensus-lab trace FILE”, or see its tables with “serve” or “render”."
         }
         // Any JSON starts like a trace.
         FileKind::Trace => {
-            "This is not a scenario. If it is meant as a trace, “consensus-lab trace FILE” says what is wrong with it."
+            "This is not a script. If it is meant as a trace, “consensus-lab trace FILE” says what is wrong with it."
         }
-        FileKind::Plugin => "This is a plug-in: load it with “--plugin FILE”, and name its protocol in a scenario.",
+        FileKind::Plugin => "This is a plug-in: load it with “--plugin FILE”, and name its protocol in a script.",
         FileKind::Document => {
             "This is a Markdown document: render its scripts with “consensus-lab render --blocks FILE”."
         }

@@ -16,7 +16,7 @@ use super::{CallError, Context, SEED, Status};
 /// To keep such a line as context for the reader, mark it with the comment `# setting`.
 #[derive(clap::Args)]
 pub struct Lint {
-    /// Scenario files, or folders of .txt files
+    /// Scripts, or folders of .txt files
     #[arg(required = true, value_name = "FILE")]
     pub paths: Vec<PathBuf>,
 }

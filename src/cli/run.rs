@@ -19,7 +19,7 @@ use super::{CallError, Context, Plugins, Status, args, report, trace};
 /// Of a lesson, each story is played, and its claims and answers are checked. A run that was saved from the page is verified, and its shown branch is played. Of a file from --itf, the script is played.
 #[derive(clap::Args)]
 pub struct Run {
-    /// Scenario files, or folders of .txt files; - is the standard input
+    /// Scripts, or folders of .txt files; - is the standard input
     #[arg(required = true, value_name = "FILE")]
     pub paths: Vec<PathBuf>,
     /// Print the script's own tables, or else the state table of every key frame and the changed rows of the protocol's other tables
@@ -33,13 +33,13 @@ pub struct Run {
     /// Explain every failure; by default, one that the script declares is explained only for a single file or in JSON
     #[arg(long = "explain")]
     pub is_explained: bool,
-    /// Print JSON lines: one per scenario, then the total
+    /// Print JSON lines: one per script, then the total
     #[arg(long = "json", conflicts_with_all = ["has_tables", "has_notes"])]
     is_json: bool,
     /// Also write a JUnit XML report
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
-    /// Write the run of one scenario as ITF instead, one state per frame
+    /// Write the run of one script as ITF instead, one state per frame
     #[arg(long, value_name = "FILE")]
     #[arg(conflicts_with_all = ["has_tables", "has_notes", "is_json", "junit", "transport", "rules"])]
     itf: Option<PathBuf>,
@@ -64,7 +64,7 @@ impl Run {
         match (&self.itf, &self.paths[..]) {
             (None, _) => self.play_all(cx, plugins, out),
             (Some(itf), [path]) => trace::write_itf(cx, itf, path, self.seed, out),
-            (Some(_), _) => Err(CallError::Usage("--itf takes exactly one scenario.".to_owned())),
+            (Some(_), _) => Err(CallError::Usage("--itf takes exactly one script.".to_owned())),
         }
     }
 

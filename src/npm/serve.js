@@ -34,7 +34,7 @@ function readArguments(args) {
       },
       allowPositionals: true,
     });
-    if (positionals.length > 1) throw new Error('Expected at most one scenario, trace or file of frames.');
+    if (positionals.length > 1) throw new Error('Expected at most one script, trace or file of frames.');
     return { ...values, src: positionals[0] };
   } catch (error) {
     throw new UsageError(`${messageOf(error)}\n${USAGE}`);

@@ -96,7 +96,7 @@ fn an_incomplete_lesson_is_refused_with_its_line() {
         ("animate", "try Go", of_table, "either a question or"),
         ("right      Both", "right      Michel", line_of("right  "), "words of its own"),
         ("claim      term Michel Aïcha is 1", "why No.", line_of("claim  "), "needs a line “wrong” above"),
-        ("claim      term Michel Aïcha is 1", "try Go", line_of("story  "), "no card precedes it"),
+        ("claim      term Michel Aïcha is 1", "try Go", line_of("story  "), "no table precedes it"),
         ("animate", "animat", line_of("animate"), "“animate”"),
         ("+vote_once", "+vote_onse", line_of("replay  "), "vote_once"),
         ("story      Two candidates", "replay", line_of("story  "), "needs a story above it"),

@@ -248,7 +248,7 @@ fn a_usage_error_is_distinguished_from_a_failure() {
         (&["run", "--transport", "sokets", "x"], "[possible values: direct, sockets]"),
         (&["run", "--seed", "-1", "x"], "expected a whole number"),
         (&["run", "--json", "--tables", "x"], "cannot be used with"),
-        (&["run", "--itf", "out", "x", "y"], "exactly one scenario"),
+        (&["run", "--itf", "out", "x", "y"], "exactly one script"),
         (&["run", ""], "a value is required"),
         (&["run", "--junit", "no/such/folder/report.xml", "-"], "report.xml cannot be written"),
         (&["run", "no/such/file.txt"], "no/such/file.txt cannot be read"),

@@ -67,7 +67,7 @@ test('an address names a card, or a former chapter, and one that does not exist 
     ['1.1', '1.1', '2.2', '2.1', '26.1'],
   );
   for (const card of ['0', '8', '-1', '1.50', '9.1', '2/3', 'two'])
-    assert.throws(() => cardAt(`raft/4-one-vote-each/${card}`), /has no card “.+”: expected 1\.1 to 3\.\d\./);
+    assert.throws(() => cardAt(`raft/4-one-vote-each/${card}`), /has no table “.+”: expected 1\.1 to 3\.\d\./);
   for (const [id, { results }] of Object.entries(FORMER_CHAPTERS))
     for (const card of results.split(' ')) assert.equal(cardAt(`${id}/${card}`).card, card);
 });

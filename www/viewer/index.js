@@ -37,9 +37,9 @@ const endings = new WeakMap();
 /** @param {HTMLElement} host @param {Deck} deck @returns {Promise<import('./api.js').Viewer>} */
 export async function showCards(host, deck) {
   if (!Array.isArray(deck?.cards) || deck.cards.length === 0 || !deck.strip)
-    throw new Error('These are no cards. Pass what the element’s cards() has returned.');
+    throw new Error('These are no tables. Pass what the element’s cards() has returned.');
   if (VERSION !== undefined && deck.version !== VERSION)
-    throw new Error(`These cards are of version ${deck.version}, and the viewer is ${VERSION}. Make them again.`);
+    throw new Error(`These tables are of version ${deck.version}, and the viewer is ${VERSION}. Make them again.`);
   const sheet = await loadStyle();
   const root = host.shadowRoot ?? host.attachShadow({ mode: 'open' });
   endings.get(host)?.abort();

@@ -75,7 +75,7 @@ export const METHODS = [
     takes: '',
     gives: 'Promise<Cards>',
     words:
-      'Returns the cards of the shown branch as plain JSON, for [the viewer](#the-viewer). Of more than 100, it has those up to the shown one.',
+      'Returns the tables of the shown branch as plain JSON, for [the viewer](#the-viewer). Of more than 100, it has those up to the shown one.',
   },
   {
     name: 'toURL',
@@ -100,7 +100,7 @@ export const EVENTS = [
     detail: "{ cause: 'asked' | 'ended' | 'quiet' | 'hidden' | 'unseen' | 'failed' | 'found' }",
     words: 'Playback paused. `unseen` means that the element has been out of view for a long time.',
   },
-  { name: 'lab-ended', detail: '{ outcome: Outcome }', words: 'The scenario reached its end.' },
+  { name: 'lab-ended', detail: '{ outcome: Outcome }', words: 'The script has reached its end.' },
   {
     name: 'lab-failure',
     detail: '{ property: string; branch: number; frame: number | null; words: string }',

@@ -86,7 +86,7 @@ function scenariosOf(key) {
 function ruleItem({ id, title, source, breaksWithout, default: isOn }, scenarios) {
   const name = `${code(id)} **${plain(title)}**${isOn ? '' : ' (off by default)'}`;
   const links = scenarios.filter(({ fix }) => fix.includes(id)).map(({ link }) => link);
-  return `- ${name}. *Without it:* ${plain(breaksWithout)} *Source:* ${plain(source)}. *Scenarios:* ${links.join(', ')}.\n`;
+  return `- ${name}. *Without it:* ${plain(breaksWithout)} *Source:* ${plain(source)}. *Scripts:* ${links.join(', ')}.\n`;
 }
 
 /** @param {Described} described */

@@ -77,7 +77,7 @@ struct FigureOptions {
     /// The output format; html is the page's element with the figure inside
     #[arg(long = "as", value_name = "FORMAT", default_value = "html")]
     form: Format,
-    /// What a card shows; over-time is the script's tables, or the set-up, the mistake and the failure; markdown has tables only [default: the picture and the table]
+    /// What is drawn; over-time is the script's tables, or the set-up, the mistake and the failure; markdown has tables only [default: the picture and the table]
     #[arg(long)]
     view: Option<View>,
     /// Switch rules after the script's own, as in "+a -b"; the verdict is ignored and all expectations must hold
@@ -238,7 +238,7 @@ fn written(figure: &Figure, options: &FigureOptions, prose: &str, plugin: &str) 
 /// Fails if the run does not end as it declares.
 #[derive(clap::Args)]
 pub struct Render {
-    /// A scenario, frames or a trace, or with --blocks a Markdown file; - is the standard input
+    /// A script, frames or a trace, or with --blocks a Markdown file; - is the standard input
     #[arg(value_name = "FILE")]
     path: PathBuf,
     #[command(flatten)]

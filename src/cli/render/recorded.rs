@@ -29,7 +29,7 @@ pub struct TraceLook {
 pub fn figure(text: &str, options: &FigureOptions) -> Result<Figure, FigureError> {
     if options.rules.is_some() || options.is_real_time {
         return Err(
-            Diagnostic::plain("Frames and traces are recordings: “rules” and “real-time” need a scenario.").into()
+            Diagnostic::plain("Frames and traces are recordings: “rules” and “real-time” need a script.").into()
         );
     }
     let mut lab = open_trace(text)?;

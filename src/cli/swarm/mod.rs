@@ -35,7 +35,7 @@ const SOCKETS_PERIOD: usize = 10;
 /// Prints the script of each failure, which `run` replays, then the totals. Ctrl-C stops early.
 #[derive(clap::Args)]
 pub struct Swarm {
-    /// Vary this scenario instead: another seed, jitter and a few faults
+    /// Vary this script instead: another seed, jitter and a few faults
     #[arg(conflicts_with_all = ["protocol", "transport", "faults"])]
     pub file: Option<PathBuf>,
     /// Only this protocol

@@ -74,7 +74,7 @@ impl Test {
 
     fn check(&self, cx: &Context, plugins: &dyn Plugins, report: &mut Report) -> Result<(), CallError> {
         if self.file.extension().is_some_and(|it| it.eq_ignore_ascii_case("txt")) {
-            let message = format!("Expected a protocol, such as mine.js. “run” plays a scenario like {}.", report.file);
+            let message = format!("Expected a protocol, such as mine.js. “run” plays a script like {}.", report.file);
             return Err(CallError::Usage(message));
         }
         let files = slice::from_ref(&self.file);

@@ -22,7 +22,7 @@ const SPACING_MS: u64 = 100;
 
 /// Keywords that start at most one line of a script, with their help texts.
 pub(super) const HEADS: [(&str, &str); 11] = [
-    ("title", "The title shown in the scenario menu"),
+    ("title", "The title of the run"),
     ("protocol", "The protocol that the nodes run"),
     ("transport", "The transport that carries messages"),
     ("nodes", "The initial nodes, in start order"),

@@ -167,7 +167,7 @@ pub fn read_lesson(text: &str) -> Result<Lesson, Diagnostic> {
             }
             (None, _) if first.keyword == "replay" => return Err(refuse(first, "“replay” needs a story above it.")),
             (_, Some(prompt)) if !prompt.answers.is_empty() || !prompt.action.is_empty() => {
-                let message = "The first table of this story cannot have a question or a button: no card precedes it.";
+                let message = "The first table of this story cannot have a question or a button: no table precedes it.";
                 return Err(refuse(first, message));
             }
             _ => {

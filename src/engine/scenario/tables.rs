@@ -18,7 +18,7 @@ pub(super) const TABLE_LINES: [(&str, &str); 7] = [
     ("columns", "The columns of this table and the following ones"),
     ("show", "The messages in the table’s picture"),
     ("text", "The text below the table"),
-    ("failed", "Makes the card red, and marks this column at these nodes"),
+    ("failed", "Makes the table red, and marks this column at these nodes"),
     ("without", "The following tables describe the run with these rules off"),
 ];
 /// As many as the element's attribute `frames` takes.

@@ -41,12 +41,12 @@ eachBrowser('a story is exported in its author’s words, as the command line dr
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment table'));
   const expected = cardsIn(rendered('svg'));
   assert.match(expected, /Two copies are not enough/);
-  const svg = await exported(page, 'Save the cards', 'SVG');
+  const svg = await exported(page, 'Save the tables', 'SVG');
   assert.equal(cardsIn(svg), expected);
-  const html = await exported(page, 'Copy the cards', 'HTML');
+  const html = await exported(page, 'Copy the tables', 'HTML');
   assert.match(html, /class="lab-card".*Two copies are not enough/s);
   await ask(page, (element) => element.setAttribute('view', 'table'));
-  const markdown = await exported(page, 'Copy the cards', 'Markdown');
+  const markdown = await exported(page, 'Copy the tables', 'Markdown');
   assert.match(markdown, /Two copies are not enough.*Recovering.*\| Node \|.*Partition: .*\(http.*#/s);
 });
 
@@ -58,7 +58,7 @@ eachBrowser('any run is exported with its faults, and so is a single table', asy
     await element.ready;
   });
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.all-tables'));
-  const cards = await exported(page, 'Copy the cards', 'Markdown');
+  const cards = await exported(page, 'Copy the tables', 'Markdown');
   assert.match(cards, /Assertion fails.*Link cut: a → b/s);
   await ask(page, async (element) => {
     element.setAttribute('view', 'table');

@@ -50,7 +50,7 @@ eachBrowser('among many processes the failing operation is in view, and an image
     };
   });
   await openExports(page);
-  await page.locator('#share-menu [aria-label="Save the cards"] button').click();
+  await page.locator('#share-menu [aria-label="Save the tables"] button').click();
   const svg = await poll(() => page.evaluate(() => window.saved)).match(/Tables \d+ to \d+ of \d+/);
   assert.ok(Number(/height="([\d.]+)"/.exec(svg)[1]) < 8000, svg.slice(0, 200));
 });

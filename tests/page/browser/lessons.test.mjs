@@ -140,7 +140,7 @@ eachBrowser('progress that an earlier release has stored leads to its card', asy
 eachBrowser('a wrong address is explained', async ({ open }) => {
   const page = await open(`${PAGE}${LESSON}/99`);
   const warning = () => page.$eval('#warning:not([hidden])', (line) => line.textContent);
-  await poll(warning).match(/has no card “99”: expected 1\.1 to 3\./);
+  await poll(warning).match(/has no table “99”: expected 1\.1 to 3\./);
   await untilCards(page, 1, LESSON);
   await go(page, '#raft/4-one-vote-eahc');
   await poll(warning).match(/There is no lesson “raft\/4-one-vote-eahc”\. Did you mean “raft\/4-one-vote-each”/);

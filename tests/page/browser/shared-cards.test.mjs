@@ -83,14 +83,14 @@ const savedRun = (page) =>
     return captureRun(element.lab, { isFree: true, address: '', ...element.shownView, cards: element.keptCards }).text;
   });
 
-/** The numbers and headlines in the Markdown that *Copy the cards* gives. */
+/** The numbers and headlines in the Markdown that *Copy the tables* gives. */
 async function exportedHeadlines(page) {
   await page.evaluate(() => {
     const writeText = async (copied) => Object.assign(window, { copied });
     Object.defineProperty(navigator, 'clipboard', { value: { writeText } });
   });
   await openExports(page);
-  await page.locator('#share-menu [aria-label="Copy the cards"] button').click();
+  await page.locator('#share-menu [aria-label="Copy the tables"] button').click();
   const markdown = await poll(() => page.evaluate(() => window.copied)).ok();
   return markdown.match(/(?<=^\*\*)\d+\. .*(?=\*\*$)/gm).map((line) => line.replace(/\\(.)/g, '$1'));
 }

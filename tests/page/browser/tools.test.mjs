@@ -372,7 +372,7 @@ eachBrowser.slow('the cards are exported as offline slides with the keys of Pres
   assert.match(markdown, /\| Node \| Role \|.*\| Michel \| ✗ ◑ candidate → \*\*♛ leader\*\* \|.*\(http.*#v5\./s);
   const csv = await exported('::-p-text(CSV)');
   assert.match(csv, /^frame,time_ms,what happened,node,status,role,.*,Michel,running,♛ leader,/s);
-  for (const drawing of ['picture', 'space-time diagram', 'Save the cards']) {
+  for (const drawing of ['picture', 'space-time diagram', 'Save the tables']) {
     const svg = await exported(`[aria-label$="${drawing}"] button`);
     assert.match(svg, /^<svg.*<title>.*>Jean-Pierre</s, drawing);
   }

@@ -111,7 +111,7 @@ eachBrowser('the viewer refuses what is no cards of its version', async ({ open 
     const given = [null, text, { cards: [] }, { ...JSON.parse(text), version: '0.0.1' }];
     return Promise.all(given.map((cards) => showCards(document.createElement('div'), cards).catch(String)));
   }, json);
-  for (const error of errors.slice(0, 3)) assert.match(error, /These are no cards/);
+  for (const error of errors.slice(0, 3)) assert.match(error, /These are no tables/);
   assert.match(errors[3], /of version 0\.0\.1, and the viewer is \d.*Make them again/);
 });
 

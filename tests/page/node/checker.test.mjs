@@ -123,9 +123,9 @@ test('rule cards agree with the counterexample tables', () => {
   const [without, withRule] = raft.batching.messages;
   assert.equal(
     words[2],
-    `the search found no violation. Its scenario sends ${without} messages instead of ${withRule}.`,
+    `the search found no violation. Its script sends ${without} messages instead of ${withRule}.`,
   );
-  assert.equal(words[3], '“Election safety” is violated in a scenario that the search does not find.');
+  assert.equal(words[3], '“Election safety” is violated in a script that the search does not find.');
 });
 
 /** A fake worker controlled by the test. */

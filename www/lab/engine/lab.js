@@ -58,7 +58,7 @@ export { pluginSource } from './plugins.js';
  * @returns {Promise<{id: string, title: string, protocol: string, verdict: string, text: string}[]>}
  */
 export async function listScenarios(url = SCENARIOS) {
-  return withTimeout(listAt(url), 'The list of scenarios could not be loaded.');
+  return withTimeout(listAt(url), 'The library could not be loaded.');
 }
 
 /**

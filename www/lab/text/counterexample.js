@@ -56,8 +56,8 @@ function idsOf(switches, sign) {
 export function describeCounterexample(result, titleOf) {
   if ('reason' in result) {
     const { missed, messages } = result;
-    if (missed) return `“${titleOf(missed)}” is violated in a scenario that the search does not find.`;
-    const cost = messages ? ` Its scenario sends ${messages[0]} messages instead of ${messages[1]}.` : '';
+    if (missed) return `“${titleOf(missed)}” is violated in a script that the search does not find.`;
+    const cost = messages ? ` Its script sends ${messages[0]} messages instead of ${messages[1]}.` : '';
     return `the search found no violation.${cost}`;
   }
   const violated = `“${titleOf(result.property)}” is violated`;

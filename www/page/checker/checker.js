@@ -211,7 +211,7 @@ function renderSchedule(found, search, latest) {
       { class: 'checker-buttons' },
       press('Play it', () => play(script), 'main-button'),
       property !== null && rules.length > 0 && press(withRules, () => compare(script, rules, searchFacts(latest()))),
-      press('Save as a scenario', () => download(script, 'found.txt', 'text/plain')),
+      press('Save as a script', () => download(script, 'found.txt', 'text/plain')),
       press(`Copy its link${ownPlugin(setup)?.js === undefined ? '' : ', with the source'}`, () => share(script)),
       setup.properties.some(({ id }) => id === property) &&
         lines.length > 0 &&
@@ -219,7 +219,7 @@ function renderSchedule(found, search, latest) {
     ),
     renderChainOf(script, setup.core, (frame) => search.show(script, frame)),
     h('ol', { class: 'checker-lines' }, ...lines.map(item)),
-    h('details', {}, h('summary', { text: 'As a scenario' }), h('pre', {}, h('code', { text: script }))),
+    h('details', {}, h('summary', { text: 'As a script' }), h('pre', {}, h('code', { text: script }))),
   ];
 }
 

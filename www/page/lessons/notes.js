@@ -52,7 +52,7 @@ export function openNotes(shown, signal) {
     const upcoming = words(card?.nextElementSibling, 'h3');
     setText(now, words(card, 'h3'));
     setText(why, words(card, 'p'));
-    setText(next, upcoming ? `Next: ${upcoming}` : 'This is the last card of its row.');
+    setText(next, upcoming ? `Next: ${upcoming}` : 'This is the last table of its row.');
   }
   const tick = () => setText(spent, minutesOf(Date.now() - began));
   const ticking = setInterval(tick, 1000);

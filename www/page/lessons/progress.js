@@ -86,5 +86,5 @@ export function cardToOpen(id) {
 export function progressWords(id, cards) {
   const { card, isDone } = progressIn(id);
   const seen = cards.indexOf(card) + 1;
-  return isDone ? 'Done' : seen > 1 ? `${seen} of ${cards.length} cards` : '';
+  return isDone ? 'Done' : seen > 1 ? `${seen} of ${cards.length} tables` : '';
 }

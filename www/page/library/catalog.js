@@ -24,7 +24,7 @@ import { clock, count, dateAndTime } from '../../lab/text/format.js';
  * @property {Map<string, string>} ruleTitles - rule titles by id, for the protocols loaded so far; used for search
  */
 
-const NO_LIST = 'The list of scenarios could not be loaded.';
+const NO_LIST = 'The library could not be loaded.';
 /** The picker entry that retries loading the list. */
 export const AGAIN = 'again';
 /** The menu's entry that opens a file. */

@@ -76,7 +76,7 @@ export function filterGroups(groups, wanted, tab) {
  * @param {Pick<Picker, 'field' | 'container' | 'onChoose' | 'onDiscard'>} options
  */
 export function createPicker({ field, container, onChoose, onDiscard }) {
-  const list = h('div', { id: `${field.id}-list`, role: 'listbox', 'aria-label': 'Scenarios' });
+  const list = h('div', { id: `${field.id}-list`, role: 'listbox', 'aria-label': 'Library' });
   const count = h('p', { class: 'picker-count', 'aria-live': 'polite' });
   const tabs = h('div', { class: 'picker-tabs', role: 'tablist', 'aria-label': 'Library' });
   /** @type {Picker} */
@@ -199,7 +199,7 @@ function countWords(left, tab) {
     protocols: 'A cluster without a script.',
     runs: some === 0 ? 'No other run is open.' : 'Edited runs and drafts stay in this browser until you discard them.',
   };
-  return `${words[tab]} Type to search all scenarios; ← → change the tab.`;
+  return `${words[tab]} Type to search the whole library; ← → change the tab.`;
 }
 
 /** @param {Picker} picker */

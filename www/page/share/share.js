@@ -301,8 +301,8 @@ export function fillShare(container, page) {
     'details',
     { open: container.querySelector('details')?.open },
     h('summary', { text: 'Export' }),
-    group('Copy the cards', ...copies('the cards', figureOfRun)),
-    group('Save the cards', ...images(cards(figureOfRun))),
+    group('Copy the tables', ...copies('the cards', figureOfRun)),
+    group('Save the tables', ...images(cards(figureOfRun))),
     group('Copy the table', ...copies('the table', figureOfTable, ' table')),
     group(
       'Slides and paper',

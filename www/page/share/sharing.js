@@ -23,7 +23,7 @@ export function createSharing({ more, menu, setUp }, { shown, scenario, lesson, 
     const contents = [branches, sourceWords(shown().lab?.setup)].filter(Boolean).join(', and ');
     const rest = contents && ` It contains ${contents}.`;
     if (await copy(url)) {
-      const opens = shown().hasAttribute('data-story') ? 'this story' : 'with this card';
+      const opens = shown().hasAttribute('data-story') ? 'this story' : 'with this table';
       notify(short ? `Copied the link. It opens ${opens}.` : `Copied the link to this moment.${rest}`);
     } else {
       history.replaceState(history.state, '', url);

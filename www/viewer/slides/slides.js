@@ -42,7 +42,7 @@ const SLIDE_KEYS = { PageDown: 1, ArrowDown: 1, ' ': 1, PageUp: -1, ArrowUp: -1,
 /** After a longer table a lesson's text would be below the fold, so it comes first. */
 const ROWS_ABOVE_TEXT_MAX = 6;
 const PIN_LOOKS = /** @type {import('../bar/timeline.js').TimelineData['looks']} */ ({
-  news: { word: 'Card', weight: 1 },
+  news: { word: 'Table', weight: 1 },
   fault: { word: 'Fault', weight: 2 },
   failure: { word: 'Violation', weight: 3 },
 });
@@ -101,7 +101,7 @@ export function createSlides(options) {
 
 /** @param {string} label */
 function build(label) {
-  const pane = h('div', { class: 'pane pane-over-time', role: 'group', 'aria-label': 'Cards', tabindex: 0 });
+  const pane = h('div', { class: 'pane pane-over-time', role: 'group', 'aria-label': 'Tables', tabindex: 0 });
   const cards = h('div', { class: 'card table-card' }, h('div', { class: 'pane-frame' }, pane));
   const walk = (/** @type {string} */ name) => ({ type: 'button', class: `button walk ${name}`, part: 'button' });
   const parts = {
@@ -319,7 +319,7 @@ function drawBar(state, { cards }) {
       place: ({ frame }) => frame / gaps,
       momentAt: (at) => ({ frame: Math.round(at * gaps), timeMs: 0 }),
       now: { frame: place.card, timeMs: 0 },
-      words: `card ${place.card + 1} of ${cards.length}: ${cards[place.card]?.headline}.`,
+      words: `table ${place.card + 1} of ${cards.length}: ${cards[place.card]?.headline}.`,
       marks: () => cards.map(pinOf),
       outages: () => [],
       inView: [0, place.card],

@@ -166,7 +166,7 @@ impl Preset for Faults {
         }
         findings.doubts.extend(self.lacks_properties.then(|| NO_PROPERTY.to_owned()));
         findings.passed = "The properties held in every run that was judged. This is not a proof.".to_owned();
-        findings.details.push(format!("Runs with only this scenario's requests: {}.", tally.describe()));
+        findings.details.push(format!("Runs with only this script's requests: {}.", tally.describe()));
         findings.details.extend(self.progress.as_ref().map(ProgressTest::describe));
         findings.details.extend(self.unchecked.iter().cloned());
         findings

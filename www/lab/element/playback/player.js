@@ -116,6 +116,6 @@ function announceEnd({ lab, shown, emit, reflection }) {
     failure: lab.mainFailure(),
     isAssertionAt: (/** @type {number} */ at) => isAssertionAt(lab, at),
   };
-  reflection.add(`End of the scenario: ${verdictOf({ ...seen, ...more }).words}.`);
+  reflection.add(`End of the script: ${verdictOf({ ...seen, ...more }).words}.`);
   shown.isFollowing = true;
 }

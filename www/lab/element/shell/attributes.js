@@ -111,11 +111,11 @@ export const WORDS = {
   scenario: {
     values: 'string',
     words:
-      'The id of a built-in scenario, such as `raft/fig-8`. ' +
+      'The id of a script of the library, such as `raft/fig-8`. ' +
       'Alternatively, a child `<script type="text/consensus-lab">` holds an inline script. ' +
       'With neither, the cluster runs freely.',
   },
-  src: { values: 'string', words: 'The URL of a scenario script, of frames or of a trace.' },
+  src: { values: 'string', words: 'The URL of a script, of frames or of a trace.' },
   core: {
     values: 'string',
     words:
@@ -135,7 +135,7 @@ export const WORDS = {
   tour: {
     values: 'string',
     words:
-      'The id of a built-in lesson, such as `1-first-steps` or `raft/4-one-vote-each`; `/2.3` after it opens the third card of its second part. ' +
+      'The id of a built-in lesson, such as `1-first-steps` or `raft/4-one-vote-each`; `/2.3` after it opens the third table of its second part. ' +
       'The lesson selects the scripts and the frames. A lesson of your own goes where a script does.',
   },
   rules: {
@@ -150,7 +150,7 @@ export const WORDS = {
   },
   transport: {
     values: "'direct' | 'sockets'",
-    words: 'The message transport. Overrides the scenario’s, but not a link’s.',
+    words: 'The message transport. Overrides the script’s, but not a link’s.',
   },
   engine: {
     values: "'workers' | 'in-page'",
@@ -177,7 +177,7 @@ export const WORDS = {
   frames: {
     values: 'string',
     words:
-      'Frames to show as slides: `3,7,9`. Buttons, arrow keys and presentation remotes reveal one card after the other. ' +
+      'Frames to show as slides: `3,7,9`. Buttons, arrow keys and presentation remotes reveal one table after the other. ' +
       'Each is compared with the one before it, and all are printed. With a `view` or all controls, they are the stops of that view.',
   },
   autoplay: {
@@ -206,7 +206,7 @@ export const WORDS = {
     values: "'mini' | 'full' | 'none'",
     words:
       '`mini`, the default, has playback controls; `full` is the screen of the lab page, with its actions and its tools; ' +
-      '`none` shows only the table and its caption, and with cards the way from one to the next.',
+      '`none` shows only the table and its caption, and with several the way from one to the next.',
   },
   nohotkeys: { values: 'boolean', words: 'Disables keyboard shortcuts.' },
   keys: {

@@ -53,5 +53,5 @@ export function cardNamed(lesson, written) {
   const card = /^\d+$/.test(written) ? ofNumber : written;
   const all = cardsOf(lesson);
   if (card && all.includes(card)) return card;
-  throw new Error(`The lesson “${lesson.title}” has no card “${written}”: expected ${FIRST_CARD} to ${all.at(-1)}.`);
+  throw new Error(`The lesson “${lesson.title}” has no table “${written}”: expected ${FIRST_CARD} to ${all.at(-1)}.`);
 }

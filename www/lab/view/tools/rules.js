@@ -163,8 +163,8 @@ function drawRule(item, rule, { rules, enabled, baseline, fixedBy, fixedWithout 
   const fixes = fixedBy.includes(rule.id) || fixedWithout.includes(rule.id);
   const words = [
     isMissing && rule.breaksWithout !== '' ? `Off: ${lowerFirst(rule.breaksWithout)}` : '',
-    fixesOn ? 'Turning it on fixes this scenario.' : '',
-    fixesOff ? 'Turning it off fixes this scenario.' : '',
+    fixesOn ? 'Turning it on fixes this script.' : '',
+    fixesOff ? 'Turning it off fixes this script.' : '',
   ];
   setText(note, words.filter((word) => word !== '').join(' '));
   show(note, note.textContent !== '');
