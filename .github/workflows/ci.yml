@@ -1,4 +1,4 @@
-# Packs once, tests that tarball on Linux, and checks it briefly on macOS and Windows. See docs/publishing.md.
+# Packs once, tests that tarball on Linux, and checks it briefly on macOS and Windows. See xtask/README.md.
 name: CI
 
 on:

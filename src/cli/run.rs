@@ -22,7 +22,7 @@ pub struct Run {
     /// Scripts, or folders of .txt files; - is the standard input
     #[arg(required = true, value_name = "FILE")]
     pub paths: Vec<PathBuf>,
-    /// Print the script's own tables, or else the state table of every key frame and the changed rows of the protocol's other tables
+    /// Print the script's own tables, or else a table for each moment that matters, with the changed rows of the protocol's other tables
     #[arg(long = "tables")]
     pub has_tables: bool,
     #[command(flatten)]

@@ -85,7 +85,7 @@ pub fn write_key_frames(
         write_styled(out, &text)?;
     }
     if omitted > 0 {
-        writeln!(out, "… and {omitted} more key frames\n")?;
+        writeln!(out, "… and {omitted} more tables\n")?;
     }
     write_styled(out, &left_out).map(Ok)
 }

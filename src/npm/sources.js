@@ -1,4 +1,4 @@
-// Reads the `sources.json` that may lie beside a served plug-in. docs/wasi.md has the format.
+// Reads the `sources.json` that may lie beside a served plug-in. docs/wasm-plugins.md has the format.
 
 import { readFileSync, statSync } from 'node:fs';
 

@@ -1,7 +1,7 @@
 // The WASI preview 1 calls that the command-line program makes, implemented on node:fs.
 //
 // This is not a sandbox: paths go to the operating system as the user typed them, so `..` and symbolic links mean what
-// they mean to the native program. docs/decisions.md explains why node:wasi is not used.
+// they mean to the native program. ARCHITECTURE.md explains why node:wasi is not used.
 // Struct layouts and constants: https://github.com/WebAssembly/WASI, legacy/preview1/docs.md.
 
 import { randomFillSync } from 'node:crypto';

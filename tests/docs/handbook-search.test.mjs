@@ -58,7 +58,7 @@ test('a word may be half typed, misspelled, or missing from the handbook', () =>
 
 test('the words that frame a question match nothing, unless it has no others', () => {
   for (const query of ['What is a xyzzy?', '', '?!']) assert.deepEqual(search(query), []);
-  assertFinds('who whom', 'checker.html#who-knows-what');
+  assertFinds('who whom', 'model-checking.html#who-knows-what');
 });
 
 test('the forms of a word have one stem', () => {

@@ -1,4 +1,4 @@
-// The kind of plug-in of docs/wasi.md, with a program in Rust.
+// The kind of plug-in of docs/wasm-plugins.md, with a program in Rust.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,6 +1,6 @@
 /**
  * Keeps a node's durable state in a store, with one entry for each group of steps. The first entry names the node and
- * has a snapshot. Each ends with a checksum of itself and of all before it. docs/links.md specifies the format.
+ * has a snapshot. Each ends with a checksum of itself and of all before it. www/lab/run/README.md specifies the format.
  */
 
 import { crc32 } from './crc32.js';

@@ -1,7 +1,7 @@
 //! What links and saved runs need in order to be replayed and verified by a later version.
 //!
 //! A [view fingerprint](view_fingerprints) hashes only what is displayed, so no refactoring can change it. Its
-//! definition is part of the stored formats (`docs/links.md`): changing it requires a new format number.
+//! definition is part of the stored formats (`www/lab/run/README.md`): changing it requires a new format number.
 
 use std::hash::Hasher;
 

@@ -1,4 +1,4 @@
-//! Reads the recording of a real-time cluster, which is part of its script. `docs/links.md` specifies the format, and
+//! Reads the recording of a real-time cluster, which is part of its script. `www/lab/run/README.md` specifies the format, and
 //! `www/runtime/recorder.js` writes it.
 
 use std::sync::Arc;

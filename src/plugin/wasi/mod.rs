@@ -1,4 +1,4 @@
-//! Plug-ins that are WASI programs (`docs/wasi.md`): each node is an instance with a virtual clock and a seed.
+//! Plug-ins that are WASI programs (`docs/wasm-plugins.md`): each node is an instance with a virtual clock and a seed.
 //!
 //! A node's state is still a value, the list of its inputs. The instances are a cache, which `nodes` brings to any such
 //! state. All of it is behind [`Host`], so that a page's module links it only if it loads such programs.

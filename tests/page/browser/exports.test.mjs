@@ -64,7 +64,7 @@ eachBrowser('any run is exported with its faults, and so is a single table', asy
     element.setAttribute('view', 'table');
     await element.seek('100%');
   });
-  const table = await exported(page, 'Copy the table', 'Markdown');
+  const table = await exported(page, 'Copy this table', 'Markdown');
   assert.equal(table.match(/\| Node \|/g).length, 1);
   assert.match(table, /Link cut: a → b/);
 });

@@ -301,9 +301,9 @@ export function fillShare(container, page) {
     'details',
     { open: container.querySelector('details')?.open },
     h('summary', { text: 'Export' }),
-    group('Copy the tables', ...copies('the cards', figureOfRun)),
+    group('Copy the tables', ...copies('the tables', figureOfRun)),
     group('Save the tables', ...images(cards(figureOfRun))),
-    group('Copy the table', ...copies('the table', figureOfTable, ' table')),
+    group('Copy this table', ...copies('the table', figureOfTable, ' table')),
     group(
       'Slides and paper',
       entry('Slides (HTML)', async () => {
@@ -313,7 +313,7 @@ export function fillShare(container, page) {
       }),
       entry('Print', () => window.print()),
     ),
-    group('Save the table', ...images(cards(figureOfTable))),
+    group('Save this table', ...images(cards(figureOfTable))),
     group('Save the picture', ...images(picture)),
     group('Save the space-time diagram', ...images(spaceTime)),
     group(
@@ -349,7 +349,7 @@ export function fillShare(container, page) {
 /** What a copied link opens. @param {ConsensusLab} element */
 function subjectOf({ dataset }) {
   if (!dataset['address']) return 'moment';
-  return 'story' in dataset ? 'story' : 'card';
+  return 'story' in dataset ? 'story' : 'table';
 }
 
 /**

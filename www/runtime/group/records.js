@@ -1,4 +1,4 @@
-/** The records of a group's store. docs/links.md specifies them. */
+/** The records of a group's store. www/lab/run/README.md specifies them. */
 
 import { Copy } from './copy.js';
 import { readOldRecords } from './old-records.js';

@@ -1,7 +1,7 @@
 //go:build go1.24
 
 // Package node runs one server of a course's Raft, or one server or clerk of its key/value service, as a WASI plug-in
-// of the Consensus Lab (docs/wasi.md).
+// of the Consensus Lab (docs/wasm-plugins.md).
 //
 // It is compiled into a copy of the student's module, whose Go version may be old. The build constraint of each file
 // therefore names the version that it is written in.

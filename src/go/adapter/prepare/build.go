@@ -96,7 +96,7 @@ func (b build) sources(isInstrumented bool) map[string][]byte {
 	return all
 }
 
-// writeSources keeps the student's files as they were compiled, in the format of docs/wasi.md.
+// writeSources keeps the student's files as they were compiled, in the format of docs/wasm-plugins.md.
 func (b build) writeSources() error {
 	files := map[string]string{}
 	for _, file := range b.files() {

@@ -1,7 +1,7 @@
 /**
  * Encodes one moment of one run as a URL fragment, and decodes the fragments of every released version. A fragment is
  * `#v2.` and base64url of: length (4 bytes), CRC-32 (4 bytes), deflated JSON. The length and the checksum distinguish a
- * truncated link from a mistyped one. docs/links.md specifies the format.
+ * truncated link from a mistyped one. www/lab/run/README.md specifies the format.
  */
 
 import { crc32 } from '../../../runtime/crc32.js';

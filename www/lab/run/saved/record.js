@@ -1,7 +1,7 @@
 /**
  * Encodes a run with all its branches as text, and decodes the saved runs of every released version. The first line has
  * the format number, and the length and CRC-32 of the JSON that follows. No node state is stored: the actions are
- * replayed, and fingerprints verify that the result is the same. docs/links.md specifies the format.
+ * replayed, and fingerprints verify that the result is the same. www/lab/run/README.md specifies the format.
  */
 
 import { isIndex, isListOf, isTrail } from './field-checks.js';
