@@ -12,8 +12,8 @@ use crate::scenario::Diagnostic;
 use crate::swarm::{Profile, Swarm, assumption_notes};
 use crate::system_model::{FaultKind, FaultSet};
 use crate::timed::control::{PROOF, is_stall};
-use crate::timed::progress::{has_proof, unchecked};
 use crate::timed::{Reason, Tally};
+use crate::timed::{client::has_proof, progress::unchecked};
 use crate::view::count_of;
 
 const TIME_LIMIT_MS: u64 = 60_000;

@@ -10,7 +10,8 @@ use crate::network::DELAY_MS_MAX;
 use crate::registry::Registry;
 use crate::scenario::{LINES_MAX, When, read_line, write_action};
 use crate::timed::script::{Judged, Violation};
-use crate::timed::{Line, Outcome, Schedule, shrink::remove_lines};
+use crate::timed::shrink::{Shrinker, remove_lines};
+use crate::timed::{Line, Outcome, Schedule};
 use crate::world::{Action, Chaos, World};
 
 /// How many scripts one round of removing lines may play.
@@ -27,7 +28,7 @@ pub fn shrink(registry: &Registry, script: &str) -> String {
 /// As [`shrink`], for a failure that only the caller's `check` of a script can see.
 pub fn shrink_by(registry: &Registry, script: &str, check: &dyn Fn(&str) -> Option<Violation>) -> String {
     let Some(violation) = check(script) else { return script.to_owned() };
-    let best = Shrinker { script: script.to_owned(), schedule: Schedule::read(script), violation, check }.run(registry);
+    let best = shrunk(registry, Failing { script: script.to_owned(), violation }, check);
     format!("# {}\n{}", best.violation, best.script)
 }
 
@@ -40,71 +41,65 @@ impl Judged {
         }
         let Outcome::Violated(violation) = self.outcome else { return self };
         let check = &|script: &str| run(registry, script).ok()?.violation;
-        let best =
-            Shrinker { schedule: Schedule::read(&self.script), script: self.script, violation, check }.run(registry);
+        let best = shrunk(registry, Failing { script: self.script, violation }, check);
         Self { script: best.script, outcome: Outcome::Violated(best.violation), ..self }
     }
 }
 
-struct Shrinker<'c> {
-    schedule: Schedule,
-    /// The text that was last seen to fail.
+/// A text that was seen to fail.
+struct Failing {
     script: String,
     violation: Violation,
-    check: &'c dyn Fn(&str) -> Option<Violation>,
 }
 
-impl Shrinker<'_> {
-    fn run(mut self, registry: &Registry) -> Self {
-        self.truncate(registry);
-        // Written-out faults can change the order of events within a millisecond. If that hides the violation, they get
-        // a second chance in the shorter script.
-        for _ in 0..2 {
-            let Some((written_out, _)) = replay(registry, &self.schedule) else { break };
-            self.attempt(written_out);
-            remove_lines(&self.schedule.lines.clone(), TRIES_MAX, &mut |lines| {
-                self.keeps_expected_nodes(lines)
-                    && self.attempt(Schedule { lines: lines.to_vec(), ..self.schedule.clone() })
-            });
-            self.truncate(registry);
-        }
-        if let Some((_, without_impossible_lines)) = replay(registry, &self.schedule) {
-            self.fails(without_impossible_lines);
-        }
-        self
+fn shrunk(registry: &Registry, failing: Failing, check: &dyn Fn(&str) -> Option<Violation>) -> Failing {
+    let alike = |script: String, best: &Failing| {
+        let violation = check(&script).filter(|violation| violation.expected == best.violation.expected)?;
+        Some(Failing { script, violation })
+    };
+    let mut best = Shrinker {
+        run: Schedule::read(&failing.script),
+        failure: failing,
+        replay: &|schedule, best| alike(schedule.to_string(), best),
+    };
+    best.truncate(registry);
+    // Written-out faults can change the order of events within a millisecond. If that hides the violation, they get a
+    // second chance in the shorter script.
+    for _ in 0..2 {
+        let Some((written_out, _)) = replay(registry, &best.run) else { break };
+        best.attempt(written_out);
+        remove_lines(&best.run.lines.clone(), TRIES_MAX, &mut |lines| {
+            best.keeps_expected_nodes(lines) && best.attempt(Schedule { lines: lines.to_vec(), ..best.run.clone() })
+        });
+        best.truncate(registry);
     }
+    let without_impossible_lines = replay(registry, &best.run).and_then(|(_, script)| alike(script, &best.failure));
+    without_impossible_lines.unwrap_or(best.failure)
+}
 
+impl Shrinker<'_, Schedule, Failing> {
     /// Whether these lines still start each node that the expectation names. Without that node it would fail in any run.
     fn keeps_expected_nodes(&self, lines: &[Line]) -> bool {
-        let is_named = |name| self.violation.expected.split([' ', ':']).any(|word| word == name);
-        self.schedule.lines.iter().all(|line| {
+        let is_named = |name| self.failure.violation.expected.split([' ', ':']).any(|word| word == name);
+        self.run.lines.iter().all(|line| {
             let spawned = line.words.strip_prefix("spawn ").and_then(|rest| rest.split(' ').next());
             !spawned.is_some_and(is_named) || lines.iter().any(|kept| kept.words == line.words)
         })
     }
 
-    /// Adopts a script if it fails in the same way.
-    fn fails(&mut self, script: String) -> bool {
-        let same = (self.check)(&script).filter(|violation| violation.expected == self.violation.expected);
-        same.map(|violation| (self.script, self.violation) = (script, violation)).is_some()
-    }
-
-    fn attempt(&mut self, schedule: Schedule) -> bool {
-        self.fails(schedule.to_string()).then(|| self.schedule = schedule).is_some()
-    }
-
     /// Drops the other expectations, and then everything after the violation.
     fn truncate(&mut self, registry: &Registry) {
-        let mut shorter = self.schedule.clone();
-        shorter.expectations.retain(|expectation| *expectation == self.violation.expected);
+        let mut shorter = self.run.clone();
+        shorter.expectations.retain(|expectation| *expectation == self.failure.violation.expected);
         self.attempt(shorter);
         // A stalled cluster's last frame is long before its deadline. Without that time, correct code would fail too.
-        let expectations = read(registry, &self.script).map(|scenario| scenario.expectations).unwrap_or_default();
-        if expectations.iter().any(|it| it.text == self.violation.expected && it.when == When::End) {
+        let Failing { script, violation } = &self.failure;
+        let expectations = read(registry, script).map(|scenario| scenario.expectations).unwrap_or_default();
+        if expectations.iter().any(|it| it.text == violation.expected && it.when == When::End) {
             return;
         }
-        let mut shorter = Schedule { end_ms: Some(self.violation.time_ms), ..self.schedule.clone() };
-        shorter.lines.retain(|line| line.at_ms <= self.violation.time_ms);
+        let mut shorter = Schedule { end_ms: Some(violation.time_ms), ..self.run.clone() };
+        shorter.lines.retain(|line| line.at_ms <= violation.time_ms);
         self.attempt(shorter);
     }
 }

@@ -4,18 +4,17 @@
 //! A client sends that request to each node in turn until it succeeds, and then each of the workload's requests to each
 //! node. The run ends as soon as it has all of its goals.
 
+use super::player::{Player, Start};
 use super::runner::Deadlines;
 use super::script::{Judged, Violation};
 use super::settle::{READY_MS, convergence_ms};
 use super::template::expand;
 use super::workload::{actions_of, node_names, redirected, request_values};
-use super::{Coverage, FaultPolicy, Header, Outcome, Reason, Runner, Schedule};
+use super::{Coverage, FaultPolicy, Header, Outcome, Reason, Schedule};
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
-use crate::model::Presentation;
 use crate::network::{Options, SimRng};
-use crate::scenario::{Diagnostic, Scenario, excuses_stall, play_up_to, read_line, read_with, stepper::why_fails};
-use crate::world::Action;
+use crate::scenario::{Diagnostic, Scenario, excuses_stall};
 
 /// What a search reports as the violated property if the request fails.
 pub const PROOF: &str = "proof";
@@ -116,97 +115,83 @@ impl<'a> Control<'a> {
     }
 
     fn play_seed(&self, seed: u64, coverage: &mut Coverage) -> Result<Option<Failure>, Diagnostic> {
-        let header = self.header.without_faults(self.latency_ms, seed).to_string();
-        let scenario = read_with(self.like.registry(), &format!("{header}run 0ms"), None)?;
-        let info = scenario.info()?;
-        let (start, _) = play_up_to(&scenario, seed, usize::MAX)?;
+        let start = Start::new(self.like.registry(), &self.header.without_faults(self.latency_ms, seed))?;
+        let info = start.info();
         let policy = FaultPolicy::new(info);
-        let events = 0.into();
-        let properties = coverage.properties.clone();
-        let mut runner = Runner::new((&scenario, &policy, start.here().clone()), properties, Deadlines::Never, &events);
+        let mut player = Player::new(&start, &policy, coverage.properties.clone(), Deadlines::Never);
         let roster = start.world().roster();
-        runner.limit_events(EVENTS_PER_NODE_MAX * roster.len() as u64);
+        player.runner.limit_events(EVENTS_PER_NODE_MAX * roster.len() as u64);
         // Where the first request decides everything, the others get their turn once the proof has succeeded.
         let needs_proof = seed == 1 || !is_one_shot(info) || coverage.lacks(Reason::NoProgress);
         let has_given_up = coverage.lacks(Reason::GaveUp);
         coverage.open.clear();
-        coverage.see_conditions(start.here());
-        runner.coverage = Some(std::mem::take(coverage));
-        let mut client = Client {
+        coverage.see_conditions(&player.runner.run);
+        player.runner.coverage = Some(std::mem::take(coverage));
+        let mut run = Run {
             names: roster.ids().map(|node| roster.name(node).to_owned()).collect(),
             timeout_ms: convergence_ms(info, &info.workload, start.world()),
             rng: SimRng::new(seed),
-            now_ms: 0,
-            runner,
-            info,
-            header,
+            player,
         };
         // The last seed is for a cluster that is slow to form.
-        client.wait(if seed == SEEDS { client.timeout_ms } else { READY_MS }, &|_| false);
-        let stall = if needs_proof { client.prove() } else { None };
-        client.send_workload(seed as usize - 1);
-        client.wait(client.timeout_ms, &|_| false);
-        *coverage = client.runner.coverage.take().unwrap_or_default();
-        coverage.is_cut_short |= client.runner.is_stopped() && client.now_ms < READY_MS + info.convergence_timeout_ms;
+        let formed_ms = if seed == SEEDS { run.timeout_ms } else { READY_MS };
+        run.wait(formed_ms - run.player.now_ms, &|_| false);
+        let stall = if needs_proof { run.prove() } else { None };
+        run.send_workload(seed as usize - 1);
+        run.wait(run.timeout_ms, &|_| false);
+        let mut player = run.player;
+        *coverage = player.runner.coverage.take().unwrap_or_default();
+        coverage.is_cut_short |= player.runner.is_stopped() && player.now_ms < READY_MS + info.convergence_timeout_ms;
         if !has_given_up {
             coverage.clear(&[Reason::GaveUp]);
         }
-        let Some(id) = client.runner.violation.map(|it| it.property) else { return Ok(stall) };
-        let why = why_fails(&client.runner.run, id).unwrap_or_default();
-        Ok(Some(client.failure(id, format!("from 0s property {id}"), why)))
+        Ok(player.violated().or(stall))
     }
 }
 
-struct Client<'a> {
-    runner: Runner<'a>,
-    info: &'a ProtocolInfo,
-    header: String,
+struct Run<'a> {
+    player: Player<'a>,
     names: Vec<String>,
     timeout_ms: u64,
     rng: SimRng,
-    /// The time of the next line.
-    now_ms: u64,
 }
 
-impl Client<'_> {
+fn coverage_of<'p>(player: &'p Player<'_>) -> &'p Coverage {
+    player.runner.coverage.as_ref().expect("a control run has a coverage")
+}
+
+impl Run<'_> {
     fn coverage(&self) -> &Coverage {
-        self.runner.coverage.as_ref().expect("a control run has a coverage")
+        coverage_of(&self.player)
     }
 
     fn is_over(&self) -> bool {
-        self.runner.is_stopped() || self.coverage().has_all_goals()
+        self.player.runner.is_stopped() || self.coverage().has_all_goals()
     }
 
     /// Waits this long, unless `is_enough` says so earlier.
     fn wait(&mut self, ms: u64, is_enough: &dyn Fn(&Coverage) -> bool) {
-        while !self.is_over() && !is_enough(self.coverage()) {
-            if !self.runner.step(self.now_ms + ms - 1) {
-                self.now_ms += ms;
-                return;
-            }
-        }
-        self.now_ms = self.now_ms.max(self.runner.next_line_ms());
+        self.player.wait_until(ms, &|player| coverage_of(player).has_all_goals() || is_enough(coverage_of(player)));
     }
 
     /// The values for a template in which `{node}` is the node with this turn.
     fn values(&self, turn: usize) -> Vec<(&'static str, String)> {
         let name = |turn: usize| self.names[turn % self.names.len()].clone();
-        let mut values = request_values(self.runner.fresh_value);
+        let mut values = request_values(self.player.runner.fresh_value);
         values.extend([("node", name(turn)), ("other", name(turn + 1)), ("nodes", self.names.join(" "))]);
         values
     }
 
     /// If a line is a request that is possible now: that line, and how an expectation names its answer.
     fn read_request(&mut self, words: &str) -> Option<(String, String)> {
-        let words = redirected(self.info, &self.names, words, &mut self.rng);
-        let roster = self.runner.world().roster();
-        let Action::Request { node, request } = read_line(self.runner.world(), &words).ok()? else { return None };
-        Some((words, format!("answer {} at {}", Erased::write_request(&request, roster), roster.name(node))))
+        let words = redirected(self.player.info, &self.names, words, &mut self.rng);
+        let answer = self.player.resolve(&words)?.answer();
+        Some((words, answer))
     }
 
     /// Tries the proof's request. It has failed if no try is done, and either all are refused or none shows.
     fn prove(&mut self) -> Option<Failure> {
-        let proof = Some(self.info.proof).filter(|proof| !proof.ask.is_empty())?;
+        let proof = Some(self.player.info.proof).filter(|proof| !proof.ask.is_empty())?;
         let successes = self.coverage().successes;
         let is_served = |coverage: &Coverage| coverage.successes > successes;
         let tries = self.names.len().max(TRIES_MIN);
@@ -215,16 +200,16 @@ impl Client<'_> {
             let values = self.values(turn);
             let [words, shows] = [proof.ask, proof.shows].map(|template| expand(template, &values, &mut self.rng));
             if let Some((words, answer)) = self.read_request(&words)
-                && !(is_one_shot(self.info) && answers.contains(&answer))
+                && !(is_one_shot(self.player.info) && answers.contains(&answer))
             {
                 let texts = [format!("{answer} is failed"), shows].into_iter().filter(|text| !text.is_empty());
-                self.runner.watch_try(texts.collect()).ok()?;
-                self.runner.take(self.now_ms, words);
+                self.player.runner.watch_try(texts.collect()).ok()?;
+                self.player.act(&words);
                 answers.push(answer);
             }
             self.wait(
                 if turn + 1 < tries {
-                    self.info.convergence_timeout_ms.max(READY_MS) / tries as u64
+                    self.player.info.convergence_timeout_ms.max(READY_MS) / tries as u64
                 } else {
                     self.timeout_ms
                 },
@@ -234,18 +219,20 @@ impl Client<'_> {
                 return None;
             }
         }
-        let runner = &self.runner;
+        let runner = &self.player.runner;
         let is_refused = runner.tries.iter().all(|it| runner.unmet(&it[..1]).is_none());
         let is_shown = runner.tries.iter().any(|it| runner.unmet(&it[1..]).is_none());
         let answer = answers.first().filter(|_| (is_refused || !is_shown) && !excuses_stall(runner.world()))?;
         let why = format!("The proof request fails with no fault at all, in a cluster of {}.", self.names.len());
-        Some(self.failure(PROOF, format!("{answer} is done"), why))
+        let violation =
+            Violation { expected: format!("{answer} is done"), message: why, time_ms: self.player.now_ms - 1 };
+        Some(self.player.failure(PROOF, violation))
     }
 
     /// Sends the requests of each action, beginning with the one with this index. The second round is for a workload that
     /// lists its reads first.
     fn send_workload(&mut self, first: usize) {
-        let mut actions = actions_of(&self.info.workload, self.info);
+        let mut actions = actions_of(&self.player.info.workload, self.player.info);
         actions.dedup();
         for action in actions.iter().cycle().skip(first).take(2 * actions.len()) {
             for turn in 0..self.names.len().max(TRIES_MIN) {
@@ -255,23 +242,11 @@ impl Client<'_> {
                     }
                     let Some((words, _)) = self.read_request(step) else { continue };
                     let open = self.coverage().open.len();
-                    self.runner.take(self.now_ms, words);
+                    self.player.act(&words);
                     self.wait(ANSWER_MS_MAX, &|coverage| coverage.open.len() <= open);
                     self.wait(PAUSE_MS, &|_| false);
                 }
             }
         }
-    }
-
-    fn failure(&self, property: &'static str, expected: String, message: String) -> Failure {
-        let time_ms = if property == PROOF { self.now_ms - 1 } else { self.runner.world().now_ms() };
-        let schedule = Schedule {
-            header: self.header.clone(),
-            lines: self.runner.lines.clone(),
-            end_ms: Some(time_ms),
-            expectations: vec![expected.clone()],
-            verdict: String::new(),
-        };
-        Failure { property, violation: Violation { expected, message, time_ms }, schedule }
     }
 }

@@ -128,10 +128,6 @@ impl Coverage {
         self.is_lenient |= self.sample.nodes.is_none();
     }
 
-    pub fn is_open(&self, node: NodeId, request: &Request) -> bool {
-        self.open.iter().any(|it| it.0 == node && it.1 == *request)
-    }
-
     pub fn lacks(&self, reason: Reason) -> bool {
         self.lacking.contains(&reason)
     }

@@ -27,6 +27,13 @@ pub struct Kind {
     pub lines: &'static str,
 }
 
+impl Kind {
+    /// Whether it needs a message in flight.
+    pub fn awaits_message(&self) -> bool {
+        self.lines.contains("{message")
+    }
+}
+
 const fn kind(word: &'static str, [single, lasting]: [usize; 2], lines: &'static str) -> Kind {
     Kind { word, single, lasting, lines }
 }

@@ -32,6 +32,11 @@ impl RequestLine {
         !self.receiver.is_empty()
     }
 
+    /// For a template: whether a placeholder stands for the receiver.
+    pub fn has_drawn_receiver(&self) -> bool {
+        self.receiver.ends_with('}')
+    }
+
     /// Another request to the same receiver.
     pub fn with_words(self, words: String) -> Self {
         Self { words, ..self }

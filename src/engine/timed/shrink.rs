@@ -1,5 +1,7 @@
-//! The passes that shrink a schedule's lines. The caller says whether other lines fail in the same way.
+//! Shrinks a failing run: first the moves of its plan, then the lines of its schedule. The caller says whether another run
+//! fails in the same way.
 
+use super::plan::{Move, Plan};
 use super::{FaultPolicy, Line};
 use crate::check::shrink;
 use crate::erased::Erased;
@@ -11,6 +13,35 @@ use crate::world::Action;
 const WAITS_MS: [u64; 4] = [100, 1_000, 5_000, 10_000];
 
 type Fails<'a> = &'a mut dyn FnMut(&[Line]) -> bool;
+
+/// The smallest run that is known to fail, as a plan or a schedule, and its failure.
+pub struct Shrinker<'a, R, F> {
+    pub run: R,
+    pub failure: F,
+    /// Plays another run, and returns its failure if that is like the given one.
+    pub replay: &'a dyn Fn(&R, &F) -> Option<F>,
+}
+
+impl<R, F> Shrinker<'_, R, F> {
+    /// Goes on with another run if that fails in the same way.
+    pub fn attempt(&mut self, run: R) -> bool {
+        let Some(failure) = (self.replay)(&run, &self.failure) else { return false };
+        self.run = run;
+        self.failure = failure;
+        true
+    }
+}
+
+impl<A: Clone, S: Clone, F> Shrinker<'_, Plan<A, S>, F> {
+    /// Tries the plan without any move, and then with at most `tries_max` subsets of them.
+    pub fn remove_moves(&mut self, tries_max: usize) {
+        let moves = self.run.moves.clone();
+        let mut fails = |moves: &[Move<A>]| self.attempt(self.run.with(|plan| plan.moves = moves.to_vec()));
+        if !fails(&[]) {
+            shrink(moves, tries_max, fails);
+        }
+    }
+}
 
 /// Removes lines that are not pinned, with at most `tries_max` replays.
 pub fn remove_lines(lines: &[Line], tries_max: usize, fails: Fails<'_>) -> Vec<Line> {

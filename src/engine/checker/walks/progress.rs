@@ -18,7 +18,8 @@ use crate::info::{PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
 use crate::scenario::{Claim, Condition, Who};
 use crate::timed::RequestLine;
-use crate::timed::progress::{ClientRequests, WalkedRun, has_proof};
+use crate::timed::client::has_proof;
+use crate::timed::progress::{ClientRequests, WalkedRun};
 use crate::timed::settle::convergence_ms;
 use crate::timed::template::expand;
 use crate::timed::workload::{crashable, down_max, draw_nodes, receivers, request_values};
@@ -46,7 +47,7 @@ pub(super) fn declare(cluster: &mut WalkCluster, setup: &Setup<'_>, Start { poin
         let RequestLine { words, receiver, .. } = &Some(RequestLine::read(&line)).filter(RequestLine::has_receiver)?;
         point.request(words).ok()?;
         // A role may be any node's.
-        let is_fixed = !template.ends_with('}') && names.iter().any(|name| name == receiver);
+        let is_fixed = !RequestLine::read(template).has_drawn_receiver() && names.iter().any(|name| name == receiver);
         let takers = receivers(info, &names, words);
         let is_asked = |index: &usize| takers.contains(&&names[*index]) && (!is_fixed || names[*index] == *receiver);
         cluster.requests.push(words.to_owned());

@@ -5,15 +5,15 @@
 //! [census](census::Census), so it cannot turn into a stall that the script explains.
 
 mod census;
+mod draw;
+mod moves;
 mod operator;
-mod plan;
-mod play;
 
 use super::{Profile, Swarm, trial::with_fewer_moves};
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::timed::script::Judged;
-use plan::Plan;
+use draw::Plan;
 
 /// How many shorter plans the shrinker may play.
 const SHRINK_TRIES_MAX: usize = 60;
@@ -85,9 +85,9 @@ impl Swarm {
             )));
         };
         let plan = Plan::draw(self, churn, pace, seed);
-        let play = |moves: &[_]| play::play(self, registry, &plan, moves);
-        let judged = play(&plan.moves)?;
-        Ok(if should_shrink { with_fewer_moves(judged, &plan.moves, SHRINK_TRIES_MAX, play) } else { judged })
+        let play = |plan: &Plan| moves::play(self, registry, plan);
+        let judged = play(&plan)?;
+        Ok(if should_shrink { with_fewer_moves(&plan, judged, SHRINK_TRIES_MAX, play) } else { judged })
     }
 
     /// As [`judge`](Self::judge), and with the default profile the churn test can make the seed fail too. The page

@@ -34,9 +34,9 @@ impl Operator {
     }
 
     pub fn look(&mut self, trial: &mut Trial<'_>, present: &[String]) {
-        let Some(leader) = trial.leader() else { return };
+        let Some(leader) = trial.player.leader() else { return };
         let is_listed = |name: &String| holds(trial, &format!("{} {leader} has {name}", self.column));
-        let mut departed = trial.nodes(false);
+        let mut departed = trial.player.down_nodes();
         departed.retain(|name| !present.contains(name));
         let removal = departed.iter().find(|name| is_listed(name)).map(|name| (self.remove, name));
         let addition = present.iter().find(|name| !is_listed(name)).map(|name| (self.add, name));
@@ -48,11 +48,11 @@ impl Operator {
         let swept = departed.iter().filter(|_| self.looks_in_vain.is_multiple_of(SWEEP_PERIOD));
         for (template, other) in swept.map(|name| (self.remove, name)).chain([request]) {
             let values = [("node", leader.clone()), ("other", other.clone()), ("nodes", present.join(" "))];
-            trial.act(&expand(template, &values, &mut self.rng));
+            trial.player.act(&expand(template, &values, &mut self.rng));
         }
     }
 }
 
 fn holds(trial: &Trial<'_>, condition: &str) -> bool {
-    Condition::read(trial.world(), condition).is_ok_and(|it| it.holds(trial.world(), 0, &|_| false))
+    Condition::read(trial.player.world(), condition).is_ok_and(|it| it.holds(trial.player.world(), 0, &|_| false))
 }

@@ -3,21 +3,21 @@
 //! A seed gives a [`Plan`]. Its faults aim at whichever node leads at that moment, and the client retries until it is
 //! served, so the script of a run is written while it is played. A run ends as soon as the cluster has recovered.
 
-mod plan;
-mod play;
+mod draw;
+mod moves;
 
 use consensus_lab_api::view::{Down, Tolerance};
 
 use super::Swarm;
-use super::trial::{start, with_fewer_moves};
+use super::trial::with_fewer_moves;
 use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::network::Options;
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, excuses_stall, read_with};
-use crate::timed::{Outcome, Reason, script::Judged};
-use plan::Plan;
-use play::play;
+use crate::timed::{Outcome, Reason, player::Start, script::Judged};
+use draw::Plan;
+use moves::play;
 
 /// How many shorter plans the shrinker may play. Each that fails runs to its deadline.
 const SHRINK_TRIES_MAX: usize = 30;
@@ -44,19 +44,19 @@ impl Swarm {
         let mut plan = Plan::draw(self, seed);
         if self.info.loaded.is_none()
             || plan.latency_ms(registry)? <= Options::default().latency_ms
-            || excuses_stall(start(&plan.header.with_latency(HOPELESS_LATENCY_MS), registry)?.1.world())
+            || excuses_stall(Start::new(registry, &plan.header.with_latency(HOPELESS_LATENCY_MS))?.world())
         {
             return self.play_recovery(registry, plan, should_shrink);
         }
-        plan.is_excused = true;
-        let slow = play(self, registry, &plan, &plan.moves)?;
+        plan.setup.is_excused = true;
+        let slow = play(self, registry, &plan)?;
         if slow.outcome.violation().is_some() {
             return self.play_recovery(registry, plan, should_shrink);
         }
         if slow.outcome.reason() != Some(Reason::Excused) {
             return Ok(slow);
         }
-        let fast = Plan { is_excused: false, ..plan.with_latency(Options::default().latency_ms) };
+        let fast = plan.with_latency(Options::default().latency_ms).with(|fast| fast.setup.is_excused = false);
         let mut judged = self.play_recovery(registry, fast, should_shrink)?;
         if matches!(judged.outcome, Outcome::Held(_)) {
             judged.note = Some(format!(
@@ -70,16 +70,16 @@ impl Swarm {
     }
 
     fn play_recovery(&self, registry: &Registry, plan: Plan, should_shrink: bool) -> Result<Judged, Diagnostic> {
-        let play_moves = |moves: &[_]| play(self, registry, &plan, moves);
-        let mut judged = play_moves(&plan.moves)?;
+        let play = |plan: &Plan| play(self, registry, plan);
+        let mut judged = play(&plan)?;
         let Some(violated) = judged.violated() else { return Ok(judged) };
         let is_stall = self.info.properties.iter().all(|it| it.id != violated || it.kind != PropertyKind::Safety);
         if should_shrink {
-            judged = with_fewer_moves(judged, &plan.moves, SHRINK_TRIES_MAX, play_moves);
+            judged = with_fewer_moves(&plan, judged, SHRINK_TRIES_MAX, play);
         }
-        if is_stall && start(&plan.header, registry)?.1.world().slowness_ms() > 0 {
+        if is_stall && Start::new(registry, &plan.header)?.world().slowness_ms() > 0 {
             let fast = plan.with_latency(Options::default().latency_ms);
-            if matches!(play(self, registry, &fast, &plan.moves)?.outcome, Outcome::Held(_)) {
+            if matches!(play(&fast)?.outcome, Outcome::Held(_)) {
                 judged.blame_latency(
                     read_with(registry, &judged.script, None)?.beginning::<Erased>(0)?.network.latency_ms,
                 );

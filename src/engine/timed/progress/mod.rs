@@ -6,15 +6,16 @@
 //!
 //! The checker's fast walks reach far more orders of events. The test also judges the walks that seem to end in a stall.
 
-mod calls;
-mod client;
-mod plan;
-mod play;
+mod draw;
+mod habit;
+mod moves;
 mod shrink;
+mod stall;
 mod walked;
 
 use consensus_lab_api::loaded::Exception;
 
+use super::client::{Ask, Phase, has_proof};
 use super::control::{Failure, PROGRESS, PROOF};
 use super::schedule::head;
 use crate::collections::SortedMap;
@@ -23,9 +24,10 @@ use crate::module::Module;
 use crate::registry::Registry;
 use crate::scenario::{Scenario, read_with};
 use crate::view::count_of;
-use client::Phase;
-use plan::{Ask, Plan, Resumed};
-use play::{Ending, Habit, Need, Stall, need_of, play};
+use draw::{Plan, Resumed};
+use habit::{Habit, Need, need_of};
+use moves::{Ending, play};
+use stall::Stall;
 pub use walked::{ClientRequests, WalkedRun};
 
 pub struct ProgressTest {
@@ -40,16 +42,6 @@ pub struct ProgressTest {
     undecided: u64,
     /// Whether the asks have been tried, to see which of them may be refused.
     has_tried_asks: bool,
-}
-
-/// Whether a plug-in declares this.
-pub fn declares(info: &ProtocolInfo, exception: &Exception) -> bool {
-    info.loaded.as_ref().is_some_and(|plugin| plugin.exceptions().contains(exception))
-}
-
-/// Whether a protocol names a request or an effect that shows progress.
-pub fn has_proof(info: &ProtocolInfo) -> bool {
-    !info.proof.ask.is_empty() || !info.proof.shows.is_empty()
 }
 
 impl ProgressTest {
@@ -74,7 +66,7 @@ impl ProgressTest {
 
     /// The runs with a lower number have no fault.
     pub fn calm_runs(&self) -> u64 {
-        (self.asks.len() * plan::variants(self.info()).len()) as u64
+        (self.asks.len() * draw::variants(self.info()).len()) as u64
     }
 
     /// Whether the run with this number, or a later one, could show anything new.
@@ -89,7 +81,7 @@ impl ProgressTest {
         }
         self.try_asks();
         let plan = Plan::draw(self.info(), self.like.module, &self.asks, number);
-        let has_faults = plan.is_lossy || !plan.moves.is_empty();
+        let has_faults = plan.setup.is_lossy || !plan.moves.is_empty();
         let ending = self.play_and_shrink(plan);
         match ending {
             Ending::Served if has_faults => self.healed_passes += 1,
@@ -134,7 +126,7 @@ impl ProgressTest {
     fn play_and_shrink(&self, plan: Plan) -> Ending {
         match self.play_to_stall(plan) {
             (plan, Ending::Stalled(stall)) => {
-                Ending::Stalled(self.sampling(|| shrink::shrunk(&self.like, plan, stall)))
+                Ending::Stalled(Box::new(self.sampling(|| shrink::shrunk(&self.like, plan, *stall))))
             }
             (_, ending) => ending,
         }
@@ -147,8 +139,7 @@ impl ProgressTest {
         let Ending::Stalled(stall) = &ending else { return (plan, ending) };
         if !self.info().workload.ends_with_proof {
             // Such a protocol may stall by bad luck, as a single round of votes can split.
-            let mut other = plan.clone();
-            other.seed += 1;
+            let other = plan.with(|other| other.header.seed += 1);
             let is_luck = !matches!(self.play_plan(&other), Ending::Stalled(_));
             return (plan, if is_luck { Ending::Undecided } else { ending });
         }

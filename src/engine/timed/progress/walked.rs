@@ -3,12 +3,14 @@
 use consensus_lab_api::loaded::Exception;
 use consensus_lab_api::walker::Lack;
 
-use super::client::Phase;
-use super::plan::{Ask, Plan, Played, Resumed, live_sizes, requests_by_action};
-use super::play::{Ending, habit};
-use super::{ProgressTest, declares};
+use super::ProgressTest;
+use super::draw::{Plan, Resumed, live_sizes};
+use super::habit::habit;
+use super::moves::Ending;
 use crate::info::ProtocolInfo;
+use crate::timed::client::{Ask, Phase, declares, requests_by_action};
 use crate::timed::control::Failure;
+use crate::timed::player::Played;
 use crate::timed::{FaultPolicy, Line};
 
 /// The templates of the requests that the test's client sends.
@@ -85,6 +87,6 @@ impl ProgressTest {
             keeps_down: *keeps_down,
             only: None,
         };
-        (habit.is_answered_alone || !is_open).then(|| Plan { seed: *seed, ..plan.resuming(resumed) })
+        (habit.is_answered_alone || !is_open).then(|| plan.resuming(resumed).with(|plan| plan.header.seed = *seed))
     }
 }

@@ -2,17 +2,17 @@
 
 use consensus_lab_api::loaded::{Exception, WorkloadVariant};
 
-use super::client::Phase;
-use super::{declares, has_proof};
 use crate::info::ProtocolInfo;
 use crate::module::Module;
 use crate::network::SimRng;
-use crate::timed::fault_kinds::{HEAL, KINDS, REQUEST};
-use crate::timed::schedule::first_word;
+use crate::timed::client::{Ask, Phase, declares};
+use crate::timed::fault_kinds::{HEAL, KINDS, Kind, REQUEST};
+use crate::timed::plan::{self, Move};
+use crate::timed::player::Played;
 use crate::timed::sizes::UNDECLARED_NODES_MAX;
 use crate::timed::template::{chance, expand, pick};
-use crate::timed::workload::{actions_of, node_names, size_values};
-use crate::timed::{FaultPolicy, Header, Line, RequestLine};
+use crate::timed::workload::{node_names, size_values};
+use crate::timed::{FaultPolicy, Header};
 
 const MOVES_MAX: u64 = 4;
 /// The share of runs that are about the first kind of request, which is the proof's if there is one.
@@ -22,85 +22,14 @@ const COLD_PERCENT: u32 = 25;
 /// One run in this many only loses messages.
 const LOSSY_PERIOD: u64 = 4;
 
-/// A kind of request that should succeed.
-#[derive(Clone)]
-pub struct Ask {
-    /// A template; empty for a proof that only expects something.
-    pub request: String,
-    /// A template of the expectation that shows its effect; it may be empty.
-    pub shows: &'static str,
-    /// Whether it is the proof's.
-    pub is_proof: bool,
-    /// Whether a node may leave it unanswered, and whether all may refuse it.
-    pub may_block: bool,
-    pub may_refuse: bool,
-    /// Whether its success may depend on the words that are drawn for it.
-    pub is_lucky: bool,
-}
-
-impl Ask {
-    fn new(info: &ProtocolInfo, request: String, is_proof: bool) -> Self {
-        let verb = first_word(&request).0;
-        Self {
-            shows: if is_proof { info.proof.shows } else { "" },
-            is_proof,
-            may_block: declares(info, &Exception::MayBlock(verb.to_owned())),
-            may_refuse: declares(info, &Exception::MayRefuse(verb.to_owned())),
-            is_lucky: false,
-            request,
-        }
-    }
-
-    /// The proof's, and one for each other verb with which an action of the workload begins, unless that may block.
-    pub fn all(info: &ProtocolInfo) -> Vec<Self> {
-        let mut all = Vec::from_iter(has_proof(info).then(|| Self::new(info, info.proof.ask.to_owned(), true)));
-        for request in requests_by_action(info).into_iter().filter_map(|steps| steps.into_iter().next()) {
-            let ask = Self::new(info, request, false);
-            if !ask.may_block && all.iter().all(|known| known.verb() != ask.verb()) {
-                all.push(ask);
-            }
-        }
-        all
-    }
-
-    /// Whether it has a placeholder besides its receiver and a new value.
-    pub fn has_drawn_words(&self) -> bool {
-        RequestLine::read(&self.request).words.replace("{n}", "").replace("{key}", "").contains('{')
-    }
-
-    pub fn verb(&self) -> &str {
-        first_word(&self.request).0
-    }
-}
-
-/// The templates of the requests in each action of the workload.
-pub fn requests_by_action(info: &ProtocolInfo) -> Vec<Vec<String>> {
-    let is_request = |step: &&str| info.requests.iter().any(|form| form.verb == first_word(step).0);
-    let is_whole = |step: &&str| step.matches('{').count() == step.matches('}').count();
-    let mut actions = actions_of(&info.workload, info);
-    actions.dedup();
-    actions.iter().map(|it| it.split("; ").filter(is_request).filter(is_whole).map(str::to_owned).collect()).collect()
-}
-
 /// The workload itself, and its variants.
 pub fn variants(info: &ProtocolInfo) -> Vec<WorkloadVariant> {
     let declared = info.loaded.iter().flat_map(|plugin| plugin.workload_variants());
     [WorkloadVariant::default()].into_iter().chain(declared).collect()
 }
 
-/// A fault with the requests around it. It has its own seed, so it means the same when the shrinker removes another.
-#[derive(Clone, Copy)]
-pub struct Move {
-    pub fault: &'static str,
-    pub seed: u64,
-}
-
-/// A line of an earlier run, and the value of its `{n}` if it is a request.
-#[derive(Clone)]
-pub struct Played {
-    pub line: Line,
-    pub number: u64,
-}
+/// Each move is a fault with the requests around it.
+pub type Plan = plan::Plan<Kind, Setup>;
 
 /// The part of a run that is given as lines. The cluster is then healed, and the client has one phase.
 #[derive(Clone)]
@@ -120,18 +49,10 @@ pub struct Resumed {
 }
 
 #[derive(Clone)]
-pub struct Plan {
-    pub title: String,
-    pub seed: u64,
-    pub names: Vec<String>,
-    /// The texts of the script's `params` and `network` lines.
-    pub params: String,
-    pub network: String,
-    /// The smallest cluster to which a stall with those settings may be shrunk.
+pub struct Setup {
+    /// The smallest cluster to which a stall with the plan's settings may be shrunk.
     pub nodes_min: usize,
-    pub policy: FaultPolicy,
     pub ask: Ask,
-    pub moves: Vec<Move>,
     /// Whether the faults come before the first success.
     pub is_cold: bool,
     /// Whether it loses messages after each request, in place of any moves.
@@ -155,6 +76,13 @@ fn smallest_size(info: &ProtocolInfo, policy: &FaultPolicy) -> usize {
     let has_minimum = info.loaded.as_ref().is_some_and(|plugin| plugin.progress_nodes_min().is_some());
     let is_declared = has_minimum || policy.live_sizes.is_some() || !info.system_model().parts.is_empty();
     if is_declared { live_sizes(info, policy).0.into() } else { 2 }
+}
+
+impl Setup {
+    fn plain(ask: &Ask, nodes_min: usize) -> Self {
+        let ask = ask.clone();
+        Self { nodes_min, ask, is_cold: false, is_lossy: false, is_alone: false, brief_phase: None, resumed: None }
+    }
 }
 
 impl Plan {
@@ -182,85 +110,60 @@ impl Plan {
         // A crash that waits for the node's next messages could come after the healing.
         let kinds = KINDS.iter().filter(|it| ![REQUEST, HEAL].contains(&it.lines) && it.word != "halfway");
         let kinds = kinds.filter(|it| policy.allows_in_chaos(it.word));
-        let faults = Vec::from_iter(kinds.flat_map(|it| vec![it.lines; it.single.max(1)]));
+        let faults = Vec::from_iter(kinds.flat_map(|it| vec![*it; it.single.max(1)]));
         let is_lossy = !is_calm && number.is_multiple_of(LOSSY_PERIOD) && policy.allows_word("drop");
         let is_lossy = is_lossy && !declares(info, &Exception::ClientsRetry);
         let mut moves = Vec::new();
         for _ in 0..if is_calm || is_lossy { 0 } else { rng.between(0, MOVES_MAX) } {
             let seed = rng.between(0, u32::MAX.into());
-            moves.extend(pick(rng, &faults).map(|fault| Move { fault, seed }));
+            moves.extend(pick(rng, &faults).map(|kind| Move { act: *kind, seed }));
         }
-        Self {
-            title: format!("{}, progress, run {number}", module.words()),
-            seed: number % u64::from(u32::MAX) + 1,
-            names,
-            params,
-            network,
-            nodes_min,
-            policy,
-            ask: ask.clone(),
-            moves,
-            is_cold: chance(rng, COLD_PERCENT),
-            is_lossy,
-            is_alone: false,
-            brief_phase: None,
-            resumed: None,
-        }
+        let title = format!("{}, progress, run {number}", module.words());
+        let header = Header { params, network, ..Header::new(title, module, &names, number % u64::from(u32::MAX) + 1) };
+        let setup = Setup { is_cold: chance(rng, COLD_PERCENT), is_lossy, ..Setup::plain(ask, nodes_min) };
+        Self { header, policy, moves, setup }
     }
 
     /// A run without faults, with the default settings.
     pub fn plain(info: &ProtocolInfo, module: &Module, ask: &Ask, nodes: usize) -> Self {
         let policy = FaultPolicy::new(info);
-        Self {
-            title: format!("{}, progress", module.words()),
-            seed: 1,
-            names: node_names(nodes),
-            params: String::new(),
-            network: String::new(),
-            nodes_min: smallest_size(info, &policy),
-            policy,
-            ask: ask.clone(),
-            moves: Vec::new(),
-            is_cold: false,
-            is_lossy: false,
-            is_alone: false,
-            brief_phase: None,
-            resumed: None,
-        }
-    }
-
-    /// The header of its script.
-    pub fn header(&self, module: &Module) -> Header {
-        let plain = Header::new(self.title.clone(), module, &self.names, self.seed);
-        Header { params: self.params.clone(), network: self.network.clone(), ..plain }
+        let header = Header::new(format!("{}, progress", module.words()), module, &node_names(nodes), 1);
+        let setup = Setup::plain(ask, smallest_size(info, &policy));
+        Self { header, policy, moves: Vec::new(), setup }
     }
 
     pub fn keeps_down(&self) -> bool {
-        self.resumed.as_ref().is_some_and(|resumed| resumed.keeps_down)
+        self.setup.resumed.as_ref().is_some_and(|resumed| resumed.keeps_down)
     }
 
     pub fn resuming(&self, resumed: Resumed) -> Self {
-        Self { moves: Vec::new(), is_lossy: false, brief_phase: None, resumed: Some(resumed), ..self.clone() }
+        let setup = Setup { is_lossy: false, brief_phase: None, resumed: Some(resumed), ..self.setup.clone() };
+        Self { header: self.header.clone(), policy: self.policy.clone(), moves: Vec::new(), setup }
     }
 
     /// The same plan with one node less, in each way. Later nodes move up, since a protocol knows them by their places.
     pub fn smaller(&self) -> Vec<Self> {
-        let count = self.names.len();
-        let removable = if self.resumed.is_some() { 0..count } else { count - 1..count };
-        removable.rev().filter(|_| count > self.nodes_min.max(1)).filter_map(|index| self.without_node(index)).collect()
+        let count = self.names().len();
+        let removable = if self.setup.resumed.is_some() { 0..count } else { count - 1..count };
+        removable
+            .rev()
+            .filter(|_| count > self.setup.nodes_min.max(1))
+            .filter_map(|index| self.without_node(index))
+            .collect()
     }
 
     /// `None` if the client asks only that node.
     fn without_node(&self, index: usize) -> Option<Self> {
-        let renamed = |word: &str| match self.names.iter().position(|name| name == word) {
+        let renamed = |word: &str| match self.names().iter().position(|name| name == word) {
             Some(place) if place == index => None,
-            Some(place) if place > index => Some(self.names[place - 1].clone()),
+            Some(place) if place > index => Some(self.names()[place - 1].clone()),
             _ => Some(word.to_owned()),
         };
-        let mut plan = Self { names: node_names(self.names.len() - 1), ..self.clone() };
-        let size = plan.names.len() as u8;
-        plan.policy.live_sizes = Some((size, size));
-        if let Some(resumed) = &mut plan.resumed {
+        let size = self.names().len() - 1;
+        let mut plan = self.clone();
+        plan.header.networks = vec![node_names(size)];
+        plan.policy.live_sizes = Some((size as u8, size as u8));
+        if let Some(resumed) = &mut plan.setup.resumed {
             if let Some(only) = &mut resumed.only {
                 *only = renamed(only)?;
             }

@@ -5,9 +5,10 @@ use consensus_lab_api::view::Churn;
 use super::ChurnPace;
 use crate::network::SimRng;
 use crate::swarm::Swarm;
-use crate::timed::Header;
+use crate::timed::plan::{self, Move};
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{node_names, size_values};
+use crate::timed::{FaultPolicy, Header};
 
 /// The numbers of founders. Wild runs also have clusters of which each half could work alone.
 const CALM_SIZES: &[usize] = &[1, 1, 1, 2, 3, 4, 4, 5];
@@ -37,27 +38,22 @@ pub enum Act {
     Repair,
 }
 
-/// An act and the wait after it. It has its own seed, so it draws the same when the shrinker removes another.
-#[derive(Clone, Copy, Debug)]
-pub struct Move {
-    pub act: Act,
-    pub seed: u64,
-}
+pub type Plan = plan::Plan<Act, Setup>;
 
-pub struct Plan {
+#[derive(Clone)]
+pub struct Setup {
     pub churn: Churn,
     pub pace: ChurnPace,
     /// Whether it has the workload's parameters and requests, besides the proof's request.
     pub has_workload: bool,
-    pub header: Header,
-    pub seed: u64,
-    pub founders: Vec<String>,
-    /// The founders of a second network, if there is one.
-    pub second: Vec<String>,
-    pub moves: Vec<Move>,
 }
 
 impl Plan {
+    /// The founders of a second network, if there is one.
+    pub fn second(&self) -> Option<&[String]> {
+        self.header.networks.get(1).map(Vec::as_slice)
+    }
+
     pub fn draw(swarm: &Swarm, churn: Churn, pace: ChurnPace, seed: u64) -> Self {
         let rng = &mut SimRng::new(seed.rotate_left(8) ^ pace as u64);
         let is_wild = pace == ChurnPace::Wild;
@@ -79,7 +75,7 @@ impl Plan {
             network: expand("latency={1..30}ms {|jitter={1..20}ms}", &[], rng),
             ..Header::new(title, &swarm.module, &founders, seed)
         };
-        header.networks.extend(has_second.then(|| second.clone()));
+        header.networks.extend(has_second.then_some(second));
 
         let mut acts = [Act::Join, Act::Leave].repeat(3);
         let mut optional: Vec<&[Act]> =
@@ -98,7 +94,7 @@ impl Plan {
         if is_large {
             drawn[0] = Act::Partition;
         }
-        let moves = drawn.into_iter().map(|act| Move { act, seed: rng.between(0, u32::MAX.into()) }).collect();
-        Self { churn, pace, has_workload, header, seed, founders, second, moves }
+        let moves = drawn.into_iter().map(|act| Move::draw(act, rng)).collect();
+        Self { header, policy: FaultPolicy::new(&swarm.info), moves, setup: Setup { churn, pace, has_workload } }
     }
 }

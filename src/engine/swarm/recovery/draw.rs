@@ -5,6 +5,7 @@ use crate::network::SimRng;
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, read_with};
 use crate::swarm::Swarm;
+use crate::timed::plan::{self, Move};
 use crate::timed::sizes::{UNDECLARED_NODES_MAX, USUAL_NODES_MAX, draw_size};
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{crashable, node_names, size_values};
@@ -39,27 +40,18 @@ const ACTS: [(usize, &str, Act); 9] = [
     (1, "merge", Act::Links("merge")),
 ];
 
-/// An act and the wait after it. It has its own seed, so it means the same when the shrinker removes another.
-#[derive(Clone, Copy, Debug)]
-pub struct Move {
-    pub act: Act,
-    pub seed: u64,
-}
+pub type Plan = plan::Plan<Act, Setup>;
 
 #[derive(Clone)]
-pub struct Plan {
-    pub header: Header,
+pub struct Setup {
     /// The seed of the choices which are not moves.
     pub choices_seed: u64,
-    pub names: Vec<String>,
-    /// Those of them that may crash.
+    /// The nodes that may crash.
     pub crashable: Vec<String>,
-    pub moves: Vec<Move>,
     /// How many nodes stay down for good.
     pub down: usize,
     /// How many different nodes may crash.
     pub crashing_max: usize,
-    pub policy: FaultPolicy,
     /// Whether its latency excuses a stall even without a warning.
     pub is_excused: bool,
 }
@@ -98,7 +90,7 @@ impl Plan {
         let mut moves = Vec::new();
         for _ in 0..rng.between(0, MOVES_MAX) {
             let act = *pick(rng, &acts).expect("requests are always possible");
-            moves.push(Move { act, seed: rng.between(0, u32::MAX.into()) });
+            moves.push(Move::draw(act, rng));
         }
 
         let crashable: Vec<String> = crashable(info, &names).into_iter().cloned().collect();
@@ -119,14 +111,10 @@ impl Plan {
         {
             moves.insert(0, Move { act: *act, seed: !choices_seed });
         }
-        Self { header, choices_seed, names, crashable, moves, down, crashing_max, policy, is_excused: false }
+        Self { header, policy, moves, setup: Setup { choices_seed, crashable, down, crashing_max, is_excused: false } }
     }
 
     pub fn latency_ms(&self, registry: &Registry) -> Result<u64, Diagnostic> {
         Ok(read_with(registry, &self.header.to_string(), None)?.beginning::<Erased>(0)?.network.latency_ms)
-    }
-
-    pub fn with_latency(&self, latency_ms: u64) -> Self {
-        Self { header: self.header.with_latency(latency_ms), ..self.clone() }
     }
 }

@@ -1,17 +1,19 @@
-//! Plays a plan of the recovery test.
+//! What the moves of the recovery test do, and what comes before and after them.
 
 use consensus_lab_api::view::Members;
 
-use super::plan::{Act, Move, Plan};
+use super::draw::{Act, Plan};
 use crate::network::SimRng;
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, excuses_stall};
-use crate::swarm::trial::{Trial, start};
+use crate::swarm::trial::Trial;
 use crate::swarm::{READY_MS, Swarm};
+use crate::timed::plan::Move;
+use crate::timed::player::Start;
 use crate::timed::script::Judged;
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::DrawnNodes;
-use crate::timed::{Header, Outcome, Reason, fault_kinds::CUT, reach::RECOVERS, runner::Deadlines};
+use crate::timed::{Outcome, Reason, fault_kinds::CUT, reach::RECOVERS, runner::Deadlines};
 
 /// The share of faults that aim at the leader.
 const AIM_PERCENT: u32 = 60;
@@ -21,50 +23,40 @@ const TIMEOUTS_MAX: u64 = 10;
 /// A run whose stall is excused gives up after this many events.
 const WARNED_EVENTS_MAX: u64 = 10_000;
 
-/// Plays a plan with these moves in place of its own. A stall or an abort that a warning excuses has only tested the
-/// invariants, so the plan is then played on a network that is fast enough to have no warning.
-pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> Result<Judged, Diagnostic> {
-    let judged = play_after(&plan.header, swarm, registry, plan, moves)?;
-    if !matches!(judged.outcome.reason(), Some(Reason::Excused | Reason::NoProgress)) {
+/// A stall or an abort that a warning excuses has only tested the invariants, so the plan is then played on a network that
+/// is fast enough to have no warning.
+pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan) -> Result<Judged, Diagnostic> {
+    let slow = Start::new(registry, &plan.header)?;
+    let judged = play_from(&slow, swarm, plan)?;
+    if !matches!(judged.outcome.reason(), Some(Reason::Excused | Reason::NoProgress)) || !excuses_stall(slow.world()) {
         return Ok(judged);
     }
-    let (_, slow) = start(&plan.header, registry)?;
-    if !excuses_stall(slow.world()) {
-        return Ok(judged);
-    }
-    let slow_ms = slow.world().network().options.latency_ms;
-    let mut latency_ms = slow_ms / 2;
+    let mut latency_ms = slow.world().network().options.latency_ms / 2;
     while latency_ms > 0 {
-        let header = plan.header.with_latency(latency_ms);
-        if !excuses_stall(start(&header, registry)?.1.world()) {
-            return play_after(&header, swarm, registry, plan, moves);
+        let faster = plan.with_latency(latency_ms);
+        let start = Start::new(registry, &faster.header)?;
+        if !excuses_stall(start.world()) {
+            return play_from(&start, swarm, &faster);
         }
         latency_ms /= 2;
     }
     Ok(judged)
 }
 
-fn play_after(
-    header: &Header,
-    swarm: &Swarm,
-    registry: &Registry,
-    plan: &Plan,
-    moves: &[Move],
-) -> Result<Judged, Diagnostic> {
-    let (scenario, start) = start(header, registry)?;
+fn play_from(start: &Start, swarm: &Swarm, plan: &Plan) -> Result<Judged, Diagnostic> {
     let mut properties = Vec::from_iter(swarm.info.properties.iter().map(|it| it.id));
     properties.retain(|id| !swarm.workload.excluded_properties.contains(id));
-    let events = 0.into();
-    let mut trial = Trial::new(swarm, (&scenario, &plan.policy, start.here().clone()), properties, &events);
-    if plan.is_excused || excuses_stall(trial.world()) {
+    let mut trial = Trial::new(swarm, start, &plan.policy, properties);
+    if plan.setup.is_excused || excuses_stall(trial.player.world()) {
         trial.excuse = Some(Reason::Excused);
-        trial.runner.limit_events(WARNED_EVENTS_MAX);
+        trial.player.runner.limit_events(WARNED_EVENTS_MAX);
     }
     let mut run = Recovery { swarm, plan, trial, crashed: Vec::new() };
-    run.play(moves)?;
-    let mut judged =
-        run.trial.judge(header).controlled(header, &scenario, run.trial.runner.coverage.unwrap_or_default())?;
-    if swarm.info.loaded.is_some() && plan.down > 0 {
+    run.play()?;
+    let judged = run.trial.judge();
+    let coverage = run.trial.player.runner.coverage.unwrap_or_default();
+    let mut judged = judged.controlled(&plan.header, &start.scenario, coverage)?;
+    if swarm.info.loaded.is_some() && plan.setup.down > 0 {
         match judged.outcome {
             Outcome::Held(_) => judged.sample.reached.push(RECOVERS.to_owned()),
             Outcome::Undecided(Reason::Excused) => judged.sample.missed.push(RECOVERS.to_owned()),
@@ -83,47 +75,48 @@ struct Recovery<'a> {
 }
 
 impl Recovery<'_> {
-    fn play(&mut self, moves: &[Move]) -> Result<(), Diagnostic> {
-        let rng = &mut SimRng::new(self.plan.choices_seed);
-        for clock in self.plan.policy.drifting_clocks(&self.plan.names, rng) {
-            self.trial.act(&clock);
+    fn play(&mut self) -> Result<(), Diagnostic> {
+        let rng = &mut SimRng::new(self.plan.setup.choices_seed);
+        for clock in self.plan.policy.drifting_clocks(self.plan.names(), rng) {
+            self.trial.player.act(&clock);
         }
         // A cluster has to form before it can recover, unless its first request decides everything.
         if self.swarm.is_one_shot() {
-            self.trial.wait(READY_MS);
-            self.trial.request(rng, &self.plan.names);
-            if self.trial.world().network().envelopes_len() == 0 {
-                self.trial.request(rng, &self.plan.names);
+            self.trial.player.wait(READY_MS);
+            self.trial.request(rng, self.plan.names());
+            if self.trial.player.world().network().envelopes_len() == 0 {
+                self.trial.request(rng, self.plan.names());
             }
-            self.trial.wait(rng.between(1, 1 + self.trial.round_trip_ms()));
+            self.trial.player.wait(rng.between(1, 1 + self.trial.player.round_trip_ms()));
         } else {
             self.serve(rng)?;
         }
-        if self.trial.history.stall.is_some() {
+        if self.trial.stall.is_some() {
             return Ok(());
         }
         // A plug-in's liveness is judged only after the healing.
         if self.swarm.info.tolerance.is_none() || self.swarm.info.loaded.is_some() {
-            self.trial.runner.deadlines = Deadlines::Never;
+            self.trial.player.runner.deadlines = Deadlines::Never;
         }
-        for one in moves {
+        for one in &self.plan.moves {
             self.take(*one);
         }
         let down = self.down_before_healing();
         self.leave_down(rng, down);
         // With no node down, no request might meet a fault otherwise.
-        if self.plan.down == 0 && !self.swarm.is_one_shot() {
+        if self.plan.setup.down == 0 && !self.swarm.is_one_shot() {
             self.take(Move { act: Act::Links(CUT), seed: self.plan.header.seed });
             self.take(Move { act: Act::Request, seed: self.plan.header.seed });
         }
-        self.trial.heal(rng);
-        self.trial.runner.deadlines = Deadlines::UnlessPaused;
+        self.trial.player.heal_network();
+        self.trial.player.recover(&self.swarm.workload, rng);
+        self.trial.player.runner.deadlines = Deadlines::UnlessPaused;
         self.serve(rng)?;
-        if down == self.plan.down || self.trial.history.stall.is_some() || self.trial.runner.is_stopped() {
+        if down == self.plan.setup.down || self.trial.is_over() {
             return Ok(());
         }
-        self.trial.wait(self.trial.convergence_ms());
-        self.leave_down(rng, self.plan.down);
+        self.trial.player.wait(self.trial.convergence_ms());
+        self.leave_down(rng, self.plan.setup.down);
         self.serve(rng)
     }
 
@@ -132,8 +125,8 @@ impl Recovery<'_> {
     fn down_before_healing(&self) -> usize {
         let tolerance = self.swarm.tolerance();
         match tolerance.churn.map(|churn| churn.members) {
-            Some(Members::SelfManaged { min }) => self.plan.down.min(tolerance.down.of(min)),
-            _ => self.plan.down,
+            Some(Members::SelfManaged { min }) => self.plan.setup.down.min(tolerance.down.of(min)),
+            _ => self.plan.setup.down,
         }
     }
 
@@ -142,25 +135,25 @@ impl Recovery<'_> {
         let mut drawn = DrawnNodes::draw(rng, names);
         if chance(rng, AIM_PERCENT)
             && let Some(leader) =
-                self.trial.leader().or_else(|| self.trial.history.asked.clone()).filter(|leader| names.contains(leader))
+                self.trial.player.leader().or_else(|| self.trial.asked.clone()).filter(|leader| names.contains(leader))
         {
             drawn.aim_at(&leader);
         }
         drawn
     }
 
-    fn take(&mut self, Move { act, seed }: Move) {
+    fn take(&mut self, Move { act, seed }: Move<Act>) {
         let rng = &mut SimRng::new(seed);
         match act {
-            Act::Request => self.trial.request(rng, &self.plan.names),
+            Act::Request => self.trial.request(rng, self.plan.names()),
             Act::Crash => self.crash(rng),
             Act::Restart => self.restart(rng),
             Act::Links(template) => {
-                let drawn = self.targets(rng, &self.plan.names);
-                let rest = Vec::from_iter(self.plan.names.iter().filter(|name| !drawn.side.contains(name)).cloned());
+                let drawn = self.targets(rng, self.plan.names());
+                let rest = Vec::from_iter(self.plan.names().iter().filter(|name| !drawn.side.contains(name)).cloned());
                 let mut values = drawn.values();
                 values.push(("rest", rest.join(" ")));
-                self.trial.act(&expand(template, &values, rng));
+                self.trial.player.act(&expand(template, &values, rng));
             }
         }
         self.pause(rng, act == Act::Request)
@@ -169,7 +162,7 @@ impl Recovery<'_> {
     /// Waits for a few messages, for a few of the protocol's timers or, now and then, until it has backed off.
     fn pause(&mut self, rng: &mut SimRng, is_brief: bool) {
         let timeout_ms = self.swarm.info.convergence_timeout_ms;
-        let messages_ms = 2 * self.trial.round_trip_ms();
+        let messages_ms = 2 * self.trial.player.round_trip_ms();
         let timers_ms = match rng.between(0, 19) {
             _ if is_brief => 0,
             0..8 => 0,
@@ -177,32 +170,32 @@ impl Recovery<'_> {
             15..19 => timeout_ms / 4,
             _ => 2 * timeout_ms,
         };
-        self.trial.wait(rng.between(1, 1 + messages_ms + timers_ms))
+        self.trial.player.wait(rng.between(1, 1 + messages_ms + timers_ms))
     }
 
     fn crash(&mut self, rng: &mut SimRng) {
-        let mut candidates = self.trial.nodes(true);
-        candidates.retain(|name| self.plan.crashable.contains(name));
-        candidates.retain(|name| self.crashed.len() < self.plan.crashing_max || self.crashed.contains(name));
+        let mut candidates = self.trial.player.running_nodes();
+        candidates.retain(|name| self.plan.setup.crashable.contains(name));
+        candidates.retain(|name| self.crashed.len() < self.plan.setup.crashing_max || self.crashed.contains(name));
         if candidates.is_empty() {
             return;
         }
         let node = self.targets(rng, &candidates).node;
-        self.trial.act(&format!("crash {node}"));
+        self.trial.player.act(&format!("crash {node}"));
         if !self.crashed.contains(&node) {
             self.crashed.push(node);
         }
     }
 
     fn restart(&mut self, rng: &mut SimRng) {
-        if let Some(node) = pick(rng, &self.trial.nodes(false)) {
-            self.trial.act(&format!("restart {node}"));
+        if let Some(node) = pick(rng, &self.trial.player.down_nodes()) {
+            self.trial.player.act(&format!("restart {node}"));
         }
     }
 
     /// Crashes or restarts nodes until `wanted` are down.
     fn leave_down(&mut self, rng: &mut SimRng, wanted: usize) {
-        let down = self.trial.nodes(false).len();
+        let down = self.trial.player.down_nodes().len();
         for _ in down..wanted {
             self.crash(rng);
             self.pause(rng, false);
@@ -213,6 +206,6 @@ impl Recovery<'_> {
     }
 
     fn serve(&mut self, rng: &mut SimRng) -> Result<(), Diagnostic> {
-        self.trial.serve(rng, &self.plan.names, TIMEOUTS_MAX * self.trial.convergence_ms())
+        self.trial.serve(rng, self.plan.names(), TIMEOUTS_MAX * self.trial.convergence_ms())
     }
 }

@@ -1,19 +1,21 @@
-//! Plays a plan of the churn test: turns each move into lines, and reports them to the census.
+//! What the moves of the churn test do. Each becomes lines, and is reported to the census.
 
 use super::ChurnPace;
 use super::census::{Census, Delays};
+use super::draw::{Act, Plan};
 use super::operator::{LOOK_MS, Operator};
-use super::plan::{Act, Move, Plan};
 use crate::network::SimRng;
 use crate::node::{AnswerKind, write_duration_ms};
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::swarm::Swarm;
-use crate::swarm::trial::{Stall, Trial, start};
+use crate::swarm::trial::{Stall, Trial};
+use crate::timed::plan::Move;
+use crate::timed::player::Start;
 use crate::timed::script::{Judged, Violation};
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::node_names;
-use crate::timed::{FaultPolicy, Reason, runner::Deadlines};
+use crate::timed::{Reason, runner::Deadlines};
 
 /// The time that a protocol has to admit a newcomer, and to remove a peer that has left.
 const JOIN_MS: u64 = 3_000;
@@ -30,37 +32,35 @@ const PAUSES_MS_MAX: [u64; 5] = [20, 200, 1_500, 5_000, 15_000];
 const LONG_PARTITION_MS: u64 = 20_000;
 const OUTAGE_MS_MAX: u64 = 2_000;
 
-/// Plays a plan with these moves in place of its own.
-pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> Result<Judged, Diagnostic> {
-    let (scenario, start) = start(&plan.header, registry)?;
-    let (policy, events) = (FaultPolicy::new(&swarm.info), 0.into());
+pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan) -> Result<Judged, Diagnostic> {
+    let start = Start::new(registry, &plan.header)?;
     let properties = swarm.info.properties.iter().map(|it| it.id).collect();
-    let trial = Trial::new(swarm, (&scenario, &policy, start.here().clone()), properties, &events);
-    let operator = Operator::of(plan.churn.members, plan.seed);
+    let trial = Trial::new(swarm, &start, &plan.policy, properties);
+    let operator = Operator::of(plan.setup.churn.members, plan.header.seed);
     let fault_ms = trial.convergence_ms();
     // A protocol has to keep up with a fixed pace. Only an operator, who waits for elections, may miss the brisk one.
     let delays = match operator {
-        Some(_) if plan.pace != ChurnPace::Steady => Delays { join_ms: fault_ms, leave_ms: fault_ms, fault_ms },
-        _ => Delays { join_ms: JOIN_MS, leave_ms: plan.pace.gap_ms().unwrap_or(LEAVE_MS), fault_ms },
+        Some(_) if plan.setup.pace != ChurnPace::Steady => Delays { join_ms: fault_ms, leave_ms: fault_ms, fault_ms },
+        _ => Delays { join_ms: JOIN_MS, leave_ms: plan.setup.pace.gap_ms().unwrap_or(LEAVE_MS), fault_ms },
     };
-    let census = |founders: &[String]| Census::new(plan.churn.members, swarm.tolerance().down, delays, founders);
+    let census = |founders: &[String]| Census::new(plan.setup.churn.members, swarm.tolerance().down, delays, founders);
     let mut run = Run {
         swarm,
         plan,
         trial,
         operator,
-        census: census(&plan.founders),
-        second: (!plan.second.is_empty()).then(|| census(&plan.second)),
+        census: census(plan.names()),
+        second: plan.second().map(census),
         crashed: Vec::new(),
         sides: None,
     };
     run.wait(delays.join_ms);
-    for one in moves {
+    for one in &plan.moves {
         run.take(*one)?;
     }
     run.finish()?;
-    let mut judged = run.trial.judge(&plan.header);
-    judged.sample.reached = run.trial.runner.coverage.unwrap_or_default().sample().reached;
+    let mut judged = run.trial.judge();
+    judged.sample.reached = run.trial.player.runner.coverage.unwrap_or_default().sample().reached;
     Ok(judged)
 }
 
@@ -79,12 +79,8 @@ struct Run<'a> {
 }
 
 impl Run<'_> {
-    fn is_over(&self) -> bool {
-        self.trial.runner.is_stopped() || self.trial.history.stall.is_some()
-    }
-
     fn is_wild(&self) -> bool {
-        self.plan.pace == ChurnPace::Wild
+        self.plan.setup.pace == ChurnPace::Wild
     }
 
     fn is_whole(&self) -> bool {
@@ -96,8 +92,8 @@ impl Run<'_> {
         self.is_wild() && !chance(rng, RECKLESS_PERCENT) && !self.census.may_lack_quorum
     }
 
-    fn take(&mut self, Move { act, seed }: Move) -> Result<(), Diagnostic> {
-        if self.is_over() {
+    fn take(&mut self, Move { act, seed }: Move<Act>) -> Result<(), Diagnostic> {
+        if self.trial.is_over() {
             return Ok(());
         }
         let rng = &mut SimRng::new(seed);
@@ -117,7 +113,9 @@ impl Run<'_> {
                 self.leave(rng, &visitor);
             }
             Act::Replace => self.replace_oldest(rng),
-            Act::Request if self.plan.has_workload && chance(rng, 50) => self.trial.request(rng, &self.clients_nodes()),
+            Act::Request if self.plan.setup.has_workload && chance(rng, 50) => {
+                self.trial.request(rng, &self.clients_nodes())
+            }
             Act::Request => self.write(rng, &self.census.names()),
             Act::Meet => self.meet(rng)?,
             Act::RestartAll => self.restart_all(rng),
@@ -141,7 +139,7 @@ impl Run<'_> {
     fn target(&self, rng: &mut SimRng) -> String {
         let names = self.census.names();
         if chance(rng, AIM_PERCENT) {
-            self.trial.leader().filter(|leader| names.contains(leader)).unwrap_or_else(|| names[0].clone())
+            self.trial.player.leader().filter(|leader| names.contains(leader)).unwrap_or_else(|| names[0].clone())
         } else {
             any(rng, &names)
         }
@@ -149,23 +147,22 @@ impl Run<'_> {
 
     /// The nodes that get requests. One that is still joining could begin a history of its own.
     fn clients_nodes(&self) -> Vec<String> {
-        let may_diverge = self.plan.churn.keeps_histories_apart && !self.plan.second.is_empty();
+        let may_diverge = self.plan.setup.churn.keeps_histories_apart && self.plan.second().is_some();
         if may_diverge { self.census.known() } else { self.census.names() }
     }
 
     /// Sends the proof's request to one of these nodes, and does not wait for it.
     fn write(&mut self, rng: &mut SimRng, names: &[String]) {
-        let mut names = self.trial.running(names);
+        let mut names = self.trial.player.running(names);
         names.retain(|name| self.clients_nodes().contains(name));
         let Some(node) = pick(rng, &names) else { return };
-        self.trial.history.requests += 1;
-        let values = [("node", node.clone()), ("n", self.trial.history.requests.to_string())];
-        self.trial.act(&expand(self.trial.proof.ask, &values, rng));
+        let values = [("node", node.clone()), ("n", self.trial.player.runner.fresh_value.to_string())];
+        self.trial.player.act(&expand(self.trial.proof.ask, &values, rng));
     }
 
     fn spawn(&mut self, contact: &str) -> String {
-        let name = node_names(self.trial.world().roster().len() + 1).pop().expect("there is a name");
-        self.trial.act(&format!("spawn {name} through {contact}"));
+        let name = node_names(self.trial.player.world().roster().len() + 1).pop().expect("there is a name");
+        self.trial.player.act(&format!("spawn {name} through {contact}"));
         name
     }
 
@@ -194,7 +191,7 @@ impl Run<'_> {
             self.join(rng);
             return;
         }
-        self.trial.act(&format!("leave {node}"));
+        self.trial.player.act(&format!("leave {node}"));
         self.crashed.retain(|name| name != node);
         self.census.leave(node);
         self.introduce_stranded(rng);
@@ -202,7 +199,7 @@ impl Run<'_> {
 
     fn replace_oldest(&mut self, rng: &mut SimRng) {
         let oldest = self.census.names().remove(0);
-        while self.census.names().contains(&oldest) && !self.is_over() {
+        while self.census.names().contains(&oldest) && !self.trial.is_over() {
             self.leave(rng, &oldest);
             self.pause(rng);
         }
@@ -210,7 +207,7 @@ impl Run<'_> {
 
     fn crash(&mut self, node: String) {
         if !self.crashed.contains(&node) {
-            self.trial.act(&format!("crash {node}"));
+            self.trial.player.act(&format!("crash {node}"));
             self.crashed.push(node);
             self.census.mark_unreachable(&self.crashed);
         }
@@ -234,7 +231,7 @@ impl Run<'_> {
             self.wait(gap_ms);
             let known = self.census.known();
             let contact = if known.contains(&node) { String::new() } else { format!(" through {}", any(rng, &known)) };
-            self.trial.act(&format!("restart {node}{contact}"));
+            self.trial.player.act(&format!("restart {node}{contact}"));
             self.crashed.retain(|name| *name != node);
         }
         self.introduce_stranded(rng);
@@ -262,13 +259,15 @@ impl Run<'_> {
 
     fn split(&mut self) {
         let groups = self.sides.iter().flatten().cloned().chain(self.second.as_ref().map(Census::names));
-        self.trial.act(&format!("partition {}", Vec::from_iter(groups.map(|group| group.join(" "))).join(" | ")));
+        self.trial
+            .player
+            .act(&format!("partition {}", Vec::from_iter(groups.map(|group| group.join(" "))).join(" | ")));
         self.census.mark_unreachable(&self.census.names());
     }
 
     fn repair(&mut self, rng: &mut SimRng) {
         if self.sides.take().is_some() {
-            self.trial.act("merge");
+            self.trial.player.act("merge");
         }
         self.restart_crashed(rng);
     }
@@ -286,15 +285,15 @@ impl Run<'_> {
     }
 
     fn connect(&mut self, rng: &mut SimRng, node: &str, other: &str) {
-        let Some(meet) = self.plan.churn.meet else { return };
+        let Some(meet) = self.plan.setup.churn.meet else { return };
         let request = expand(meet, &[("node", node.to_owned()), ("other", other.to_owned())], rng);
-        self.trial.act(&request);
+        self.trial.player.act(&request);
         // A node may refuse because it is still dialling, and that dial may have begun behind a cut.
-        let mut replies = self.trial.runner.run.step().into_iter().flat_map(|step| &step.replies);
+        let mut replies = self.trial.player.runner.run.step().into_iter().flat_map(|step| &step.replies);
         if replies.any(|(_, answer)| answer.kind() == AnswerKind::Failed) {
             self.watch_deadlines();
-            self.trial.wait(self.trial.world().network().options.dial_timeout_ms + 1);
-            self.trial.act(&request);
+            self.trial.player.wait(self.trial.player.world().network().options.dial_timeout_ms + 1);
+            self.trial.player.act(&request);
         }
     }
 
@@ -317,13 +316,13 @@ impl Run<'_> {
             self.serve(rng, &self.census.names())?;
             self.serve(rng, &second.names())?;
         }
-        if self.is_over() {
+        if self.trial.is_over() {
             return Ok(());
         }
         let (ours, theirs) = (any(rng, &self.census.names()), any(rng, &second.names()));
         let (node, other) = if chance(rng, 50) { (&ours, &theirs) } else { (&theirs, &ours) };
         self.connect(rng, node, other);
-        if has_histories && self.plan.churn.keeps_histories_apart {
+        if has_histories && self.plan.setup.churn.keeps_histories_apart {
             self.second = Some(second);
         } else {
             self.census.absorb(&second, &theirs, &ours);
@@ -342,10 +341,10 @@ impl Run<'_> {
 
     /// Heals everything, and requires each network to serve a request.
     fn finish(&mut self) -> Result<(), Diagnostic> {
-        if self.is_over() {
+        if self.trial.is_over() {
             return Ok(());
         }
-        let rng = &mut SimRng::new(!self.plan.seed);
+        let rng = &mut SimRng::new(!self.plan.header.seed);
         self.repair(rng);
         self.grow(rng);
         // A request that is not retried has to wait until its node knows the newcomers.
@@ -368,22 +367,22 @@ impl Run<'_> {
 
     fn await_members(&mut self) {
         let limit_ms = self.limit_ms();
-        let end_ms = self.trial.history.now_ms + limit_ms;
-        while !self.is_over()
+        let end_ms = self.trial.player.now_ms + limit_ms;
+        while !self.trial.is_over()
             && let Some(expected) =
                 self.operator.as_ref().and_then(|it| it.unmet_goal(&self.trial, &self.census.names()))
         {
-            if self.trial.history.now_ms >= end_ms {
+            if self.trial.player.now_ms >= end_ms {
                 let message = format!("The network has been whole for {}.", write_duration_ms(limit_ms));
-                let violation = Violation { expected, message, time_ms: self.trial.history.now_ms - 1 };
-                self.trial.history.stall = Some(Stall { violation, property: None });
+                let violation = Violation { expected, message, time_ms: self.trial.player.now_ms - 1 };
+                self.trial.stall = Some(Stall { violation, property: None });
             }
             self.wait(LOOK_MS);
         }
     }
 
     fn serve(&mut self, rng: &mut SimRng, names: &[String]) -> Result<(), Diagnostic> {
-        if self.is_over() { Ok(()) } else { self.trial.serve(rng, names, self.limit_ms()) }
+        if self.trial.is_over() { Ok(()) } else { self.trial.serve(rng, names, self.limit_ms()) }
     }
 
     /// Repairs the faults, and waits until all changes have settled.
@@ -394,25 +393,25 @@ impl Run<'_> {
 
     fn pause(&mut self, rng: &mut SimRng) {
         let ms_max = *pick(rng, &PAUSES_MS_MAX).expect("the list is not empty");
-        self.wait(self.plan.pace.gap_ms().unwrap_or_else(|| rng.between(0, ms_max)));
+        self.wait(self.plan.setup.pace.gap_ms().unwrap_or_else(|| rng.between(0, ms_max)));
     }
 
     fn watch_deadlines(&mut self) {
-        if !self.is_over() {
+        if !self.trial.is_over() {
             self.trial.excuse = self.census.may_lack_quorum.then_some(Reason::NoQuorum);
             let is_due = self.is_whole() && !self.census.may_lack_quorum;
-            self.trial.runner.deadlines = if is_due { Deadlines::UnlessPaused } else { Deadlines::Never };
+            self.trial.player.runner.deadlines = if is_due { Deadlines::UnlessPaused } else { Deadlines::Never };
         }
     }
 
     fn wait(&mut self, ms: u64) {
         self.watch_deadlines();
-        let end_ms = self.trial.history.now_ms + ms;
-        while self.trial.history.now_ms < end_ms && !self.is_over() {
+        let end_ms = self.trial.player.now_ms + ms;
+        while self.trial.player.now_ms < end_ms && !self.trial.is_over() {
             if let Some(operator) = &mut self.operator {
                 operator.look(&mut self.trial, &self.census.names());
             }
-            self.trial.wait(LOOK_MS.min(end_ms - self.trial.history.now_ms));
+            self.trial.player.wait(LOOK_MS.min(end_ms - self.trial.player.now_ms));
         }
         if self.is_whole() {
             self.census.pass(ms);
