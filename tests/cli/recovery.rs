@@ -71,6 +71,21 @@ fn a_passed_run_replays_with_its_expectations() {
 }
 
 #[test]
+fn a_try_that_finds_no_leader_is_not_served_by_a_later_one() {
+    let args = "swarm --faults recovery --protocol vr --transport direct --seed 2 --show";
+    let script = out(&call(&words(args)));
+    assert!(script.trim_end().ends_with(" is done"), "{script}");
+}
+
+/// Simultaneous transfers abort each other, and this seed has a latency of 1.5 s.
+#[test]
+fn the_client_does_not_race_with_itself_on_a_slow_network() {
+    let bank = include_str!("../data/planted/stalls/bank.js");
+    let args = words("swarm --no-shrink --faults recovery --protocol bank --transport direct --seed 3");
+    assert!(assert_status(&with_plugin("recovery-race", bank, &args, ""), 0).contains("1 passed, 0 failed"));
+}
+
+#[test]
 fn it_finds_followers_of_a_leader_that_crashed_behind_a_partition() {
     let args = "swarm --faults recovery --protocol itchain --transport direct --seed 53 --rules=-check_leader";
     let text = assert_status(&call(&words(args)), 1);

@@ -98,7 +98,7 @@ impl<'c, 'a> Client<'c, 'a> {
                 self.unblock();
             }
             if !is_passive && (round == 0 || !(is_reliable || phase == Phase::Lossy)) {
-                self.ask_round(phase == Phase::Together && round == 0, idle_rounds == ALL_AGAIN_ROUND)?;
+                self.ask_round(phase == Phase::Together && round == 0, idle_rounds)?;
             }
             self.wait(if is_brief { backoff.convergence_ms } else { backoff.wait_ms(idle_rounds) });
             idle_rounds += 1;
@@ -212,14 +212,14 @@ impl<'c, 'a> Client<'c, 'a> {
         refused.map(|call| Lack::SuccessAt(*call)).or(effect.filter(|_| is_due))
     }
 
-    fn ask_round(&mut self, is_together: bool, asks_all: bool) -> Result<(), Diagnostic> {
+    fn ask_round(&mut self, is_together: bool, idle_rounds: u32) -> Result<(), Diagnostic> {
         let lacks_effect = matches!(self.lack(), Some(Lack::Effect));
         // After recovery, a client with only one node need not wait before it turns to the next.
         let has_pauses = !is_together && (self.phase != Phase::Recovered || self.targets.len() > 1);
         for index in 0..self.targets.len() {
             let (node, tries) = &self.targets[index];
             let is_due = match self.has_success(tries) {
-                true => asks_all || lacks_effect,
+                true => idle_rounds == ALL_AGAIN_ROUND || lacks_effect,
                 false => {
                     let is_resent = self.phase.needs_only_last_try() || (self.phase == Phase::First && self.retries);
                     is_resent || self.owed(tries).is_none()
@@ -236,7 +236,7 @@ impl<'c, 'a> Client<'c, 'a> {
                 self.lose_messages();
             }
             if has_pauses {
-                self.await_answer(call);
+                self.await_answer(call, idle_rounds);
                 self.look();
             }
         }
@@ -293,7 +293,10 @@ impl<'c, 'a> Client<'c, 'a> {
             }
         }
         self.player.runner.watch_try(texts)?;
-        Ok(self.player.send(&line, number))
+        let call = self.player.send(&line, number);
+        // Even a try that reaches no node uses up its value, or a later one could show for it without any answer.
+        self.player.runner.fresh_value = number + 1;
+        Ok(call)
     }
 
     /// The nodes besides this one that have to show a request.
@@ -321,8 +324,12 @@ impl<'c, 'a> Client<'c, 'a> {
         self.player.send(&line, number)
     }
 
-    fn await_answer(&mut self, call: usize) {
-        self.player.wait_until(ANSWER_MS_MAX, &|player| !player.calls[call].is_open());
+    fn await_answer(&mut self, call: usize, idle_rounds: u32) {
+        let backoff = self.demand.backoff;
+        // The recovery test has slow networks, on which a fixed wait would let the client's own tries race in each round.
+        let ms =
+            if self.phase == Phase::Recovered { backoff.wait_ms(idle_rounds) / backoff.looks } else { ANSWER_MS_MAX };
+        self.player.wait_until(ms, &|player| !player.calls[call].is_open());
         self.player.wait(PAUSE_MS);
     }
 
