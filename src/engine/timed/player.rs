@@ -8,6 +8,7 @@ use super::runner::Deadlines;
 use super::schedule::first_word;
 use super::script::Violation;
 use super::template::expand;
+use super::workload::request_values;
 use super::{FaultPolicy, Header, Line, Runner, Schedule};
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
@@ -80,7 +81,7 @@ pub struct Call {
     pub answer: Option<AnswerKind>,
     /// Whether its node has answered in the same step and sent nothing, as even a stuck one can.
     pub is_local: bool,
-    /// Whether its node has crashed since, and so owes no answer.
+    /// Whether its node was down or has crashed since, and so owes no answer.
     pub is_lost: bool,
 }
 
@@ -161,9 +162,10 @@ impl<'a> Player<'a> {
         let in_flight = self.world().network().envelopes_len();
         let line = self.runner.lines.len();
         let sent_ms = self.now_ms;
+        let is_lost = self.nodes(|status| [Status::Crashed, Status::Left].contains(&status)).contains(&node);
         self.runner.take(sent_ms, text);
         self.runner.lines.get(line)?;
-        self.calls.push(Call { node, words, number, line, sent_ms, answer: None, is_local: false, is_lost: false });
+        self.calls.push(Call { node, words, number, line, sent_ms, answer: None, is_local: false, is_lost });
         self.see_answers();
         let call = self.calls.last_mut()?;
         call.is_local = !call.is_open() && self.runner.world().network().envelopes_len() == in_flight;
@@ -207,9 +209,12 @@ impl<'a> Player<'a> {
     /// Takes a workload's lines for after the last fault.
     pub fn recover(&mut self, workload: &Workload, rng: &mut SimRng) {
         for template in workload.recovery {
-            for node in self.running_nodes().into_iter().take(if template.contains("{node}") { usize::MAX } else { 1 })
-            {
-                self.act(&expand(template, &[("node", node)], rng));
+            let nodes = self.running_nodes();
+            let count = if template.contains("{node}") { usize::MAX } else { 1 };
+            for (node, next) in nodes.iter().zip(nodes.iter().cycle().skip(1)).take(count) {
+                let mut values = request_values(self.runner.fresh_value);
+                values.extend([("node", node.clone()), ("other", next.clone()), ("nodes", nodes.join(" "))]);
+                self.act(&expand(template, &values, rng));
             }
         }
     }

@@ -94,7 +94,9 @@ impl<'c, 'a> Client<'c, 'a> {
         let mut idle_since_ms = self.begin_ms;
         for round in 0..ROUNDS_MAX {
             let score = self.score();
-            if round > 0 && !is_alone && !self.awaits_only_properties() {
+            // A proof without a request of its own needs the workload's from the start.
+            let needs_work = round > 0 || (is_recovered && self.demand.ask.request.is_empty());
+            if needs_work && !is_alone && !self.awaits_only_properties() {
                 self.unblock();
             }
             if !is_passive && (round == 0 || !(is_reliable || phase == Phase::Lossy)) {
@@ -299,16 +301,20 @@ impl<'c, 'a> Client<'c, 'a> {
         Ok(call)
     }
 
-    /// The nodes besides this one that have to show a request.
-    fn others(&self, node: &str) -> Vec<String> {
+    /// The nodes that have to show a request.
+    fn members(&self) -> Vec<String> {
         let down = if self.demand.keeps_down { self.player.down_nodes() } else { Vec::new() };
-        self.demand.names.iter().filter(|name| *name != node && !down.contains(name)).cloned().collect()
+        self.demand.names.iter().filter(|name| !down.contains(name)).cloned().collect()
+    }
+
+    fn others(&self, node: &str) -> Vec<String> {
+        self.members().into_iter().filter(|name| name != node).collect()
     }
 
     fn values(&self, node: &str, number: u64) -> Vec<(&'static str, String)> {
         let mut values = request_values(number);
         values.push(("node", node.to_owned()));
-        values.extend([("nodes", self.demand.names.join(" ")), ("others", self.others(node).join(" "))]);
+        values.extend([("nodes", self.members().join(" ")), ("others", self.others(node).join(" "))]);
         values
     }
 
@@ -364,7 +370,9 @@ impl<'c, 'a> Client<'c, 'a> {
     fn wait(&mut self, ms: u64) {
         let Backoff { looks, look_ms_min, .. } = self.demand.backoff;
         let end_ms = self.player.now_ms + ms;
-        while self.player.now_ms < end_ms && self.lack().is_some() {
+        // Even if nothing is lacking, the cluster has to run after the healing before its properties count.
+        let has_not_run = |client: &Self| client.phase == Phase::Recovered && client.player.now_ms == client.begin_ms;
+        while self.player.now_ms < end_ms && (has_not_run(self) || self.lack().is_some()) {
             self.player.wait(look_ms_min.max(ms / looks));
             self.look();
         }
