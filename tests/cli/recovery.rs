@@ -156,6 +156,32 @@ fn a_plug_in_is_held_only_to_what_it_declares() {
 }
 
 #[test]
+fn only_the_nodes_that_are_up_have_to_show_the_proof() {
+    let code = relay("proof: { request: 'put {n} at {node}', expect: 'v {nodes} is {n}', down: 'minority' }");
+    let args = words("swarm --no-shrink --faults recovery --protocol relay --transport direct --seeds 3");
+    assert!(assert_status(&with_plugin("recovery-nodes", code, &args, ""), 0).contains("3 passed, 0 failed"));
+}
+
+#[test]
+fn a_cluster_without_a_proof_runs_after_the_healing() {
+    let code = "export default { name: 'beat', init(ctx) { ctx.setTimer('beat', 10); return { n: 0, seen: {}, hasGap: false }; },
+        timers: { beat(ctx, s) { ctx.broadcast('Beat', { n: ++s.n }); ctx.setTimer('beat', 10); } },
+        on: { Beat(ctx, s, { n }, from) { s.hasGap ||= n > s.seen[from] + 1; s.seen[from] = n; } },
+        invariants: { no_gap: (states) => states.every((s) => !s.hasGap) },
+        workload: { nodes: [3, 3], excludedFaults: ['crash', 'restart'] }, convergenceMs: 1000 };";
+    let args = words("swarm --no-shrink --faults recovery --protocol beat --transport direct --seeds 12");
+    assert!(assert_status(&with_plugin("recovery-beat", code, &args, ""), 1).contains("0 passed, 12 failed"));
+}
+
+#[test]
+fn the_lines_for_after_the_faults_may_have_any_placeholder() {
+    let code = relay(&format!("proof: {{ {RELAY_PROOF} }}, workload: {{ recovery: ['put -{{n}} at {{other}}'] }}"));
+    let args = words("swarm --faults recovery --protocol relay --transport direct --seed 1 --show");
+    let script = assert_status(&with_plugin("recovery-lines", code, &args, ""), 0);
+    assert!(!script.contains('{') && script.contains(" put -"), "{script}");
+}
+
+#[test]
 fn runs_that_check_nothing_or_are_all_excused_do_not_pass() {
     let excluded = "invariants: { fine: () => true }, workload: { excludedProperties: ['fine'] }";
     let warned = "proof: { request: 'put {n} at {node}', expect: 'v some is -1' }, warnings: () => ['It never works.']";

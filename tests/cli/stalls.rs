@@ -88,3 +88,23 @@ fn an_invariant_that_is_false_from_the_start_is_shown_with_the_first_states() {
     let output = call_in(&project("early", code, None), "test mine.js --threads 1 --time-limit 600s");
     assert_ends(&output, 1, &["a node is in debt", "-7", "FAILED"]);
 }
+
+/// No fix could make a node answer a request that came while it was down.
+#[test]
+#[ignore = "slow: searches"]
+fn a_shrunk_stall_expects_no_answer_from_a_node_that_was_down() {
+    let code = "export default { name: 'mine', init(ctx, disk) { ctx.save({ wasUp: true }); return { isReady: !disk.wasUp }; },
+        requests: {
+          work(ctx, s, _, request) { if (s.isReady) ctx.reply(request); },
+          rejoin(ctx, s, _, request) { s.isReady = true; ctx.reply(request); },
+        },
+        invariants: { fine: () => true }, proof: { request: 'work at {node}' },
+        workload: { nodes: [3, 3], actions: [[1, 'work at {node}']], recovery: ['rejoin at {node}'] } };";
+    let root = project("was-down", code, None);
+    assert_ends(&call_in(&root, "test mine.js --threads 1 --time-limit 600s"), 1, &["never answers “work”"]);
+    fs::write(root.join("mine.js"), code.replace("if (s.isReady) ", "")).unwrap();
+    let script = fs::read_to_string(root.join("mine.failures/proof-1.txt")).unwrap();
+    let lines = script.lines().filter(|line| !line.starts_with("verdict"));
+    fs::write(root.join("fixed.txt"), Vec::from_iter(lines).join("\n")).unwrap();
+    assert_ends(&call_in(&root, "run --plugin mine.js fixed.txt"), 0, &[]);
+}
