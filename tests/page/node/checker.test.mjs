@@ -121,10 +121,7 @@ test('rule cards agree with the counterexample tables', () => {
   ]);
   assert.match(describeCounterexample(raft.own_term_commit, titleOf), /, with batch=1\.$/);
   const [without, withRule] = raft.batching.messages;
-  assert.equal(
-    words[2],
-    `the search found no violation. Its script sends ${without} messages instead of ${withRule}.`,
-  );
+  assert.equal(words[2], `the search found no violation. Its script sends ${without} messages instead of ${withRule}.`);
   assert.equal(words[3], '“Election safety” is violated in a script that the search does not find.');
 });
 
