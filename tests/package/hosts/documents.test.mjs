@@ -202,6 +202,8 @@ eachBrowser('mdBook builds the handbook, and an arrow key in a lab does not leav
   await page.keyboard.press('ArrowRight');
   await poll(async () => (await headlinesInView(page)).at(-1)).equal('Michel crashes');
   await assertLive(page);
+  // At the top of the window, the title would be under mdBook's menu bar.
+  await page.$eval('consensus-lab >>> .head h2', (title) => title.scrollIntoView({ block: 'center' }));
   await page.click('consensus-lab >>> .head h2');
   await page.keyboard.press('ArrowRight');
   await poll(() => page.$eval('consensus-lab', ({ frame }) => frame > 1)).ok();
