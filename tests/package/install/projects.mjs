@@ -163,7 +163,8 @@ export const repositoryUrl = lazy(async () => {
     cpSync(path.join(ROOT, file), path.join(cwd, file));
   }
   const git = ['git', '-c', 'user.name=Test', '-c', 'user.email=test@example.org', '-c', 'commit.gpgsign=false'];
-  for (const args of [['init'], ['add', '--all'], ['commit', '--message', 'Snapshot']]) {
+  // pkg/.gitignore is tracked although it ignores itself.
+  for (const args of [['init'], ['add', '--all', '--force'], ['commit', '--message', 'Snapshot']]) {
     await succeed([...git, ...args], { cwd });
   }
   return pathToFileURL(cwd).href;
