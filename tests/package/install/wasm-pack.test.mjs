@@ -23,6 +23,12 @@ const built = lazy(async () => {
   return cwd;
 });
 
+/** Once for both browsers, which share the clone. Any test will do, and outside a release job this one compiles nothing. */
+const tested = lazy(async () => {
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('CONSENSUS_LAB_')));
+  await succeed(['npm', 'test', '--', 'tests/page/node/library.test.mjs'], { cwd: await built(), env });
+});
+
 test('npm pack ./pkg then makes a tarball whose module can be imported', { timeout: BUILD_MS }, async () => {
   const cwd = await built();
   const name = await succeed(['npm', 'pack', './pkg', '--silent'], { cwd });
@@ -41,8 +47,7 @@ eachBrowser(
     const cwd = await built();
     const changed = () => succeed(['git', 'status', '--porcelain'], { cwd });
     assert.equal(await changed(), '');
-    // Any build or test will do, and this one compiles nothing.
-    await succeed(['npm', 'test', '--', 'tests/page/node/library.test.mjs'], { cwd });
+    await tested();
     assert.equal(await changed(), '');
 
     const program = INSTALL.blocks('js').find((code) => code.includes('consensus_lab.js'));
