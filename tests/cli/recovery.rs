@@ -169,8 +169,8 @@ fn a_cluster_without_a_proof_runs_after_the_healing() {
         on: { Beat(ctx, s, { n }, from) { s.hasGap ||= n > s.seen[from] + 1; s.seen[from] = n; } },
         invariants: { no_gap: (states) => states.every((s) => !s.hasGap) },
         workload: { nodes: [3, 3], excludedFaults: ['crash', 'restart'] }, convergenceMs: 1000 };";
-    let args = words("swarm --no-shrink --faults recovery --protocol beat --transport direct --from 3 --seeds 2");
-    assert!(assert_status(&with_plugin("recovery-beat", code, &args, ""), 1).contains("0 passed, 2 failed"));
+    let args = words("swarm --no-shrink --faults recovery --protocol beat --transport direct --seeds 12");
+    assert!(assert_status(&with_plugin("recovery-beat", code, &args, ""), 1).contains("0 passed, 12 failed"));
 }
 
 #[test]
