@@ -22,11 +22,16 @@ process.on('exit', () => rmSync(SCRATCH, { recursive: true, force: true }));
 
 export const MANIFEST = JSON.parse(manifestOf(JSON.parse(readFileSync(path.join(ROOT, 'package.json'), 'utf8'))));
 
-/** A user's shell: without what `npm run` and the test runner add, and without a shared target folder. */
+/** What `npm run` and the test runner add, and a shared target folder. */
+const OUR_VARIABLES = [
+  /^npm_(?!config_(registry|cache)$)/,
+  /^(INIT_CWD|NODE_TEST_CONTEXT|CARGO_TARGET_DIR)$/,
+  /^CONSENSUS_LAB_(TESTS|PROGRESS)$/,
+];
+
+/** A user's shell, which has none of those. */
 const USER_ENV = Object.fromEntries(
-  Object.entries(process.env).filter(
-    ([name]) => !/^(npm_(?!config_(registry|cache)$)|INIT_CWD$|NODE_TEST_CONTEXT$|CARGO_TARGET_DIR$)/.test(name),
-  ),
+  Object.entries(process.env).filter(([name]) => !OUR_VARIABLES.some((ours) => ours.test(name))),
 );
 
 /**

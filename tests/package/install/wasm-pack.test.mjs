@@ -23,10 +23,9 @@ const built = lazy(async () => {
   return cwd;
 });
 
-/** Once for both browsers, which share the clone. Any test will do, and outside a release job this one compiles nothing. */
+/** Once for both browsers, which share the clone. Any test will do, and this one compiles nothing. */
 const tested = lazy(async () => {
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('CONSENSUS_LAB_')));
-  await succeed(['npm', 'test', '--', 'tests/page/node/library.test.mjs'], { cwd: await built(), env });
+  await succeed(['npm', 'test', '--', 'tests/page/node/library.test.mjs'], { cwd: await built() });
 });
 
 test('npm pack ./pkg then makes a tarball whose module can be imported', { timeout: BUILD_MS }, async () => {
