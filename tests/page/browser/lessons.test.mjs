@@ -309,6 +309,15 @@ eachBrowser(
   },
 );
 
+eachBrowser('Show me ends where the goal is met, with the lesson’s columns', async ({ open }) => {
+  const page = await open(`${PAGE}#watercraft/2-make-d-forget-e`);
+  await pressInGoal(page, 'Show me');
+  await poll(() => score(page)).equal('One solution');
+  // The condition also holds before the nodes have met. This is the last table before d has lacked e for 15 s.
+  await poll(() => textOf(page, '.card[aria-current]')).match(/e becomes host/);
+  await poll(async () => [...new Set(await textsOf(page, 'thead th'))]).deepEqual(['Node', 'Host', 'Knows']);
+});
+
 eachBrowser.slow('a goal counts actions, gives hints, survives a reload, and earns stars', async ({ open }) => {
   const page = await open(LESSON_ONE, { width: 1366, height: 768 });
   await choose(page, 'lesson raft/1-two-leaders');

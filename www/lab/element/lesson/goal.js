@@ -2,7 +2,7 @@
  * The panel above the cards of a goal. It states the task, counts the reader's actions, and says when the goal is met.
  */
 
-import { attemptAt, panelFor, starsFor } from '../../run/lessons/goal.js';
+import { attemptAt, panelFor, playSolution, starsFor } from '../../run/lessons/goal.js';
 import { doneWords, hintsOf, scoreWords, starWords } from '../../text/goals.js';
 import { h, setText, show } from '../../../viewer/dom.js';
 
@@ -89,15 +89,25 @@ export function createGoal(needs, { goal, words, start, showsSolution }, lesson)
     draw();
     if (isWon() && !wasWon) {
       lesson.onMet(starsFor(goal, attempt.actions));
-      await send({ do: 'pause' });
-      await send({ do: 'seek', frame: attempt.metAt ?? 0 });
-      await send({ do: 'tab', tab: shown.tab });
+      await showFrame(attempt.metAt ?? 0);
     }
     await judge();
   }
 
+  /** @param {number} frame */
+  async function showFrame(frame) {
+    await send({ do: 'pause' });
+    await send({ do: 'seek', frame });
+    await send({ do: 'tab', tab: shown.tab });
+  }
+
+  async function showSolution() {
+    const frame = await exclusive(() => playSolution(lab, goal, start));
+    if (frame !== null && !signal.aborted) await showFrame(frame);
+  }
+
   draw();
-  if (showsSolution) return;
+  if (showsSolution) return void showSolution().catch(showError);
   shown.onGoalDraw = () => void judge().catch(showError);
   const hadFocus = root.host.matches(':focus-within');
   void send({ do: 'panel', panel: panelFor(goal) }).then(async () => {

@@ -9,6 +9,7 @@
 import { createGoal } from './goal.js';
 import { followRun, loadSlidesStyle, mountSlides } from './mount.js';
 import { loadPanes, loadTools } from '../load-parts.js';
+import { namedColumns } from '../table/columns.js';
 import { loadEngine, notFound } from '../../run/open.js';
 import { cardNamed, findLesson, lessonAddress, splitAddress } from '../../run/lessons/address.js';
 import { partOf } from '../../run/lessons/parts.js';
@@ -154,7 +155,7 @@ export class OpenLesson {
       [{ do: 'without', keywords: ['table'] }],
       given.plugin ?? given.core,
     );
-    return { ...wanted, text: `${plain}${goal.solution.join('\n')}\n`, frame: null, startAt: `when ${goal.condition}` };
+    return { ...wanted, text: `${plain}${goal.solution.join('\n')}\n` };
   }
 
   /** Shows the slides or the goal on a new stage. @param {Needs<'root' | 'signal' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'send' | 'showError'>} needs */
@@ -181,6 +182,9 @@ export class OpenLesson {
     if (this.#run !== this.#runKey()) this.#turn();
     else if (!goal) void seek(card.frame);
     if (!goal) return;
+    // A solution is played without the written tables, which name the columns.
+    if (this.#showsSolution && shown.named.length === 0)
+      shown.named = namedColumns(lab.setup, card.columnIds.join()).places;
     const next = this.#source.entry?.next;
     const isFirst = place.part === 0 && place.card === 0;
     const task = { goal, words: card.prompt?.question ?? '', start: card.frame, showsSolution: this.#showsSolution };

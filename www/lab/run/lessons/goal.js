@@ -14,6 +14,9 @@ import { eachAction, marksOf } from '../time/marks.js';
 const EVENTS_MAX = 200;
 /** A few actions more than par still give a second star. */
 const NEAR = 3;
+/** How long a solution is played if its script has no `run` line. */
+const SOLUTION_MS = 60_000;
+const SOLUTION_EVENTS_MAX = 1_000_000;
 const TOO_EARLY = 'The run was changed before the start of this lesson.';
 
 /**
@@ -51,6 +54,16 @@ export async function attemptAt(lab, goal, start) {
     .filter((action) => goal.countsEvents || !isOwn(own, action));
   const spoiled = partsBefore(branches, branch, start) ? TOO_EARLY : spoiledBy(done, goal);
   return { actions: done.length, spoiled, metAt };
+}
+
+/**
+ * Plays a script that ends with the goal's solution.
+ * @param {Lab} lab @param {Goal} goal @param {number} start
+ * @returns {Promise<number | null>} the frame at which the goal is met
+ */
+export async function playSolution(lab, goal, start) {
+  await lab.advance({ untilMs: lab.setup.endMs ?? SOLUTION_MS + goal.forMs, eventsMax: SOLUTION_EVENTS_MAX });
+  return frameOfGoal(lab, goal, start);
 }
 
 /** @param {Lab} lab @param {Goal} goal @param {number} start */

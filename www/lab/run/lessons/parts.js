@@ -8,7 +8,10 @@ import { writtenRequest } from '../time/written-tables.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('../../engine/shapes.js').WrittenTable} WrittenTable */
-/** `run` is the index of its run within the part. @typedef {import('../../../viewer/slides/model.js').Slide & {run: number}} LessonCard */
+/**
+ * `run` is the index of its run within the part, and `columnIds` are the columns that its author has named.
+ * @typedef {import('../../../viewer/slides/model.js').Slide & {run: number, columnIds: string[]}} LessonCard
+ */
 /** @typedef {Omit<import('../../../viewer/slides/model.js').Part, 'cards'> & {cards: LessonCard[]}} LessonPart */
 
 /** An animation has at most so many states, the last ones before its table, and looks back over so many steps. */
@@ -41,7 +44,7 @@ export async function partOf(runs, open) {
         const startsReplay = run > 0 && index === 0;
         const ringsAtMs = hasRings ? (table.timeMs ?? card.timeMs) : undefined;
         const plain = withoutDistractions(card, startsReplay);
-        part.cards.push({ ...plain, number, run, prompt, motion, startsReplay, ringsAtMs });
+        part.cards.push({ ...plain, number, run, columnIds: table.columns, prompt, motion, startsReplay, ringsAtMs });
         part.strip.nodes = Math.max(part.strip.nodes, card.rows.length);
       }
       part.title ||= lab.setup.parsed.title.length > 0 ? lab.setup.title : '';
