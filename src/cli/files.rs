@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use consensus_lab_engine::scenario::Diagnostic;
 use consensus_lab_trace::FileKind;
+use encoding_rs::DecoderResult;
 use unicode_normalization::UnicodeNormalization;
 use walkdir::{DirEntry, WalkDir};
 
@@ -157,16 +158,20 @@ pub fn without_lone_cr(text: String) -> String {
 /// # Errors
 /// The position of the first invalid byte.
 pub fn decode(bytes: &[u8]) -> Result<String, Diagnostic> {
-    let (text, encoding, has_errors) = encoding_rs::UTF_8.decode(bytes);
-    if has_errors {
-        let valid = text.split(char::REPLACEMENT_CHARACTER).next().unwrap_or_default();
+    let mut decoder = encoding_rs::UTF_8.new_decoder();
+    let capacity = decoder.max_utf8_buffer_length_without_replacement(bytes.len());
+    let mut text = String::with_capacity(capacity.expect("the size of an input is limited"));
+    // This stops at the first invalid byte, so a large binary file, such as a wasm module, costs nothing.
+    let (result, _) = decoder.decode_to_string_without_replacement(bytes, &mut text, true);
+    if result != DecoderResult::InputEmpty {
         let message = format!(
             "This is not valid {}. The file is either binary, such as an image or an archive, or text in another encoding.",
-            encoding.name()
+            decoder.encoding().name()
         );
-        return Err(error_after(valid, message));
+        return Err(error_after(&text, message));
     }
-    Ok(text.into_owned())
+    text.shrink_to_fit();
+    Ok(text)
 }
 
 /// An error at the character that follows `text`.

@@ -34,6 +34,10 @@ fn a_history_whose_reads_list_the_writes_is_not_judged() {
 fn a_stray_byte_is_refused_with_its_position() {
     let (status, text) = on_file(&["linearizability"], "latin.log", [HISTORY.as_bytes(), b"; caf\xe9\n"].concat());
     assert!(status == Some(2) && text.contains("Line 3, column 6: This is not valid UTF-8"), "{text}");
+    // A replacement character that is really in the file is valid.
+    let bytes = ["; \u{fffd}\n".as_bytes(), HISTORY.as_bytes(), b"; caf\xe9\n"].concat();
+    let (status, text) = on_file(&["linearizability"], "replaced.log", bytes);
+    assert!(status == Some(2) && text.contains("Line 4, column 6: This is not valid UTF-8"), "{text}");
 }
 
 #[test]
