@@ -110,6 +110,14 @@ export const PARTS = {
     lock: 'processors',
     run: goTests,
   },
+  // It mostly waits for timers, so it belongs beside a part that computes, and not at the end.
+  upgrades: {
+    title: 'What earlier releases have stored',
+    tiers: ['long'],
+    needs: ['program', 'bundle'],
+    folders: ['tests/upgrades'],
+    run: nodeTests,
+  },
   wasm: {
     title: 'The bindings, with wasm-pack in Chromium and Firefox',
     tiers: ['long'],
@@ -135,14 +143,6 @@ export const PARTS = {
     run: wasmtimeTests,
   },
   clippy: { title: 'Clippy', tiers: ['long'], needs: ['target'], lock: 'cargo', run: clippy },
-  upgrades: {
-    title: 'What earlier releases have stored',
-    tiers: ['long'],
-    needs: ['program', 'bundle'],
-    folders: ['tests/upgrades'],
-    lock: 'cargo',
-    run: nodeTests,
-  },
   rustdoc: { title: 'rustdoc', tiers: ['long'], needs: [], lock: 'cargo', run: rustdoc },
   webkit: {
     title: 'A journey in WebKit',
