@@ -18,7 +18,7 @@ import { resumable } from '../test/progress.mjs';
 
 const PLANTED = path.join(ROOT, 'tests', 'data', 'planted');
 const LISTS = ['bugs.json', 'deep.json', ...['deep', 'published', 'stale', 'declared'].map((it) => `${it}/bugs.json`)];
-/** The limits are many times what a bug usually takes, except for `beat_in_ballot`, which some seeds miss. */
+/** The limits are many times what a bug usually takes. */
 const LIMITS = {
   untimed: {
     bug: '--trust --moves 20000000 --events 0',

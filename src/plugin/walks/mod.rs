@@ -35,6 +35,7 @@ const MODULES: &[&str] = &[
     include_str!("progress.js"),
     include_str!("snapshot.js"),
     include_str!("corpus.js"),
+    include_str!("strategies/final-reads.js"),
     include_str!("strategies/majority.js"),
     include_str!("strategies/rounds.js"),
     include_str!("walker.js"),

@@ -10,13 +10,15 @@
 // Each answers with `Walked` of walker.rs in the API.
 //
 // A strategy is a function that plays one `Walk`. To add one, put its file in strategies/, and list it in `STRATEGIES`
-// here and in `MODULES` of mod.rs. Those files become one script, so their top-level names must differ.
+// here and in `MODULES` of mod.rs. Those files become one script, so their top-level names must differ. The one in
+// final-reads.js only ends the walk of another.
 
 import { WalkContext } from './context.js';
 import { Corpus } from './corpus.js';
 import { ProgressChecks } from './progress.js';
 import { Rng } from './rng.js';
 import { portableSteps, replaySteps } from './steps.js';
+import { readWithOldResponses } from './strategies/final-reads.js';
 import { walkInMajorities } from './strategies/majority.js';
 import { walkInRounds } from './strategies/rounds.js';
 import { WalkEnd, World } from './world.js';
@@ -46,6 +48,8 @@ const STRATEGIES = [walkInRounds, walkInRounds, walkInRounds, walkInMajorities];
 const FINE_PERCENT = 35;
 const CONTINUED_PERCENT = 85;
 const CLOSELY_CHECKED_PERCENT = 15;
+/** The share of the walks that end with reads, if the protocol is linearizable. They add about a tenth to a walk. */
+const FINAL_READS_PERCENT = 35;
 /** The share of a cluster's moves that goes to walks with a progress check. Most stalls are shallow, so it falls. */
 const EARLY_PROGRESS_PERCENT = 40;
 const EARLY_PROGRESS_MOVES = 200_000;
@@ -200,7 +204,12 @@ class Walker {
         checks.moves += world.moves - began;
       } else {
         const corpus = rng.chance(FINE_PERCENT) ? fine : coarse;
-        outcome = this.attempt(world, () => rng.pick(STRATEGIES)(new Walk(world, corpus, rng)));
+        outcome = this.attempt(world, () => {
+          const play = rng.pick(STRATEGIES);
+          const walk = new Walk(world, corpus, rng);
+          play(walk);
+          if (world.model && rng.chance(FINAL_READS_PERCENT)) readWithOldResponses(walk);
+        });
       }
     }
     const lost = world.cluster.isOrdered && !world.mayDrop ? [] : ['drop', 'cut', 'partition'];

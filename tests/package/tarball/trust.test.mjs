@@ -28,6 +28,14 @@ describe('--trust', () => {
     assert.match(stdout, /^verdict +broken/m);
   });
 
+  test('finds a read that is confirmed by the response to an earlier one', async () => {
+    const code = readFileSync(path.join(ROOT, 'tests', 'data', 'planted', 'stale', 'multipaxos.js'), 'utf8');
+    const args = ['--trust', '--threads=1', '--off=beat_in_ballot', '--seed=2075965076', '--moves=3000000'];
+    const { status, stdout, stderr } = await find('multipaxos', code, ...args);
+    assert.deepEqual([status, stderr], [0, '']);
+    assert.match(stdout, /^expect +(broken )?property linearizable/m);
+  });
+
   test('is the only way out of the sandbox, and a failure out there is no verdict', async () => {
     const code = toy('if (globalThis.process) s.n = -1');
     const sandboxed = await find('toy', code, '--threads=1', '--moves=1000');
