@@ -7,6 +7,12 @@ import { createContext, runInContext } from 'node:vm';
 import { ROOT, Stop } from '../shell.mjs';
 
 const FOLDER = path.join(ROOT, 'src', 'plugin');
+/** The lab adds this invariant for a plug-in that names a model. */
+const LINEARIZABLE = {
+  id: 'linearizable',
+  title: 'Linearizability',
+  help: 'Each request appears to take effect at one moment between its start and its answer.',
+};
 
 /** @param {string} name */
 export const pluginFile = (name) => path.join(FOLDER, 'protocols', `${name}.js`);
@@ -42,7 +48,7 @@ export async function describePlugin(name) {
     messages,
     columns: all('columns').map((column) => ({ ...column, isDurable: column.durable === true })),
     requests: all('requests'),
-    properties: all('properties'),
+    properties: [...all('properties'), ...(description.linearizable ? [LINEARIZABLE] : [])],
     rules: all('rules').map((rule) => ({ default: true, group: '', ...rule })),
   };
 }
