@@ -1,6 +1,6 @@
 // Compiles the npm package's command line for WASI. The scripts that run it are in src/npm.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, constants } from 'node:zlib';
@@ -33,12 +33,22 @@ export async function buildProgram() {
   await announced(what, () => must(what, 'cargo', args, { env: ONLY_BITCODE }));
 
   const compiled = path.join(await targetFolder(), WASI_TARGET, PROFILE, 'consensus-lab.wasm');
-  const stamp = `${compiled}.shrunk`;
-  const fingerprint = () => fingerprintOf([compiled, PROGRAM, ...SHRINK_SOURCES]);
-  if (existsSync(stamp) && readText(stamp) === fingerprint()) return;
-  const shrunk = `${compiled}.small`;
+  const packed = await compressed(compiled);
+  if (!existsSync(PROGRAM) || !readFileSync(PROGRAM).equals(readFileSync(packed))) copyFileSync(packed, PROGRAM);
+}
+
+/**
+ * Shrinks and compresses the program unless that has been done, since it takes a minute.
+ * @param {string} compiled
+ * @returns {Promise<string>} the path of the result
+ */
+async function compressed(compiled) {
+  const [shrunk, packed, stamp] = [`${compiled}.small`, `${compiled}.brotli`, `${compiled}.shrunk`];
+  const fingerprint = () => fingerprintOf([compiled, packed, ...SHRINK_SOURCES]);
+  if (existsSync(stamp) && readText(stamp) === fingerprint()) return packed;
   await shrink(compiled, shrunk);
   const params = { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS };
-  writeFileSync(PROGRAM, await promisify(brotliCompress)(readFileSync(shrunk), { params }));
+  writeFileSync(packed, await promisify(brotliCompress)(readFileSync(shrunk), { params }));
   writeFileSync(stamp, fingerprint());
+  return packed;
 }
