@@ -32,7 +32,9 @@ function runOf({ lab }) {
 /** Adds an element with these properties to a blank page. @type {Query} */
 async function embed(_, properties) {
   await import('/pkg/element.js');
-  await document.body.appendChild(Object.assign(document.createElement('consensus-lab'), properties)).ready;
+  const element = document.body.appendChild(Object.assign(document.createElement('consensus-lab'), properties));
+  // WebDriver passes on only the message, which is for users and does not have the cause.
+  await element.ready.catch(({ message, details }) => Promise.reject(new Error(`${message} ${details ?? ''}`)));
 }
 
 /** @type {Query} */
