@@ -74,15 +74,15 @@ export async function commandLine() {
 /** The tools that this process has built. @type {Map<Tool, Promise<unknown>>} */
 const builtTools = new Map();
 
-/** Tools that are built together share their dependencies. @param {Tool[]} tools */
-export function buildTools(tools) {
-  const what = `Building ${tools.join(' and ')}`;
-  const packages = tools.flatMap((tool) => ['--package', tool]);
-  const args = ['build', '--quiet', '--profile', 'tool', ...packages];
-  // At a low priority, they compile while the engine does, which keeps only one processor busy.
-  const built = announced(what, () => must(what, 'cargo', args, { isBackground: true }));
-  for (const tool of tools) builtTools.set(tool, built);
-  return built;
+/** The Cargo profile of each. @type {Record<Tool, string>} */
+const TOOL_PROFILES = { xtask: 'tool', 'test-runner': 'runner' };
+
+/** @param {Tool} tool */
+function buildTool(tool) {
+  const what = `Building ${tool}`;
+  const args = ['build', '--quiet', '--profile', TOOL_PROFILES[tool], '--package', tool];
+  // At a low priority, it compiles while the engine does, which keeps only one processor busy.
+  return announced(what, () => must(what, 'cargo', args, { isBackground: true }));
 }
 
 /**
@@ -92,6 +92,7 @@ export function buildTools(tools) {
  * @returns {Promise<string>}
  */
 export async function toolProgram(tool) {
-  await (builtTools.get(tool) ?? buildTools([tool]));
-  return path.join(await targetFolder(), 'tool', executable(tool));
+  if (!builtTools.has(tool)) builtTools.set(tool, buildTool(tool));
+  await builtTools.get(tool);
+  return path.join(await targetFolder(), TOOL_PROFILES[tool], executable(tool));
 }

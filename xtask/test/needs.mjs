@@ -2,7 +2,7 @@
 
 import { copyFileSync, existsSync, mkdirSync, renameSync } from 'node:fs';
 import path from 'node:path';
-import { PROGRAM_VARIABLE, buildTools, commandLine, targetFolder, workspace } from '../build/cargo.mjs';
+import { PROGRAM_VARIABLE, commandLine, targetFolder, toolProgram, workspace } from '../build/cargo.mjs';
 import { writeCopies } from '../build/copies.mjs';
 import { buildElement } from '../build/element.mjs';
 import { buildExample } from '../build/example.mjs';
@@ -124,7 +124,7 @@ export async function prepare(needs, { mode, givenTarball }) {
     // Two parts use Go, and must not both install it. Each reports it if Go is still missing.
     go: ensureGo,
     frameworks: installFrameworks,
-    runner: () => buildTools(['xtask', 'test-runner']),
+    runner: () => toolProgram('test-runner'),
     program: setProgramAside,
     frames: writeNativeFrames,
     auditor: async () => (process.env[AUDIT_VARIABLE] = await auditProgram()),
