@@ -2,7 +2,7 @@
 // marked in the table but does not fail the command. `--help` lists the groups of rows.
 //
 // docs/performance.md has the figures that users need. In the group `page`, a seek in 10,000 frames of five nodes takes
-// 4.6 ms without paint (95th percentile).
+// 12.5 ms without paint (95th percentile).
 //
 // The group `commit` compares Raft's step function with the crate `raft` 0.7, on one thread with instant delivery and
 // no simulator. These are medians of three rounds, which differ by up to 13 %.
