@@ -48,7 +48,7 @@ const STRATEGIES = [walkInRounds, walkInRounds, walkInRounds, walkInMajorities];
 const FINE_PERCENT = 35;
 const CONTINUED_PERCENT = 85;
 const CLOSELY_CHECKED_PERCENT = 15;
-/** The share of the walks that end with reads, if the protocol is linearizable. They add about a tenth to a walk. */
+/** The share of the walks that end with reads, if the protocol is linearizable. */
 const FINAL_READS_PERCENT = 35;
 /** The share of a cluster's moves that goes to walks with a progress check. Most stalls are shallow, so it falls. */
 const EARLY_PROGRESS_PERCENT = 40;

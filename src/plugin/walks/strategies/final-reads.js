@@ -5,7 +5,7 @@
 /** @typedef {import('../world.js').World} World */
 /** @typedef {import('../world.js').Message} Message */
 
-/** A long walk has many alike, such as the responses to heartbeats. */
+/** The most that one read hears. A long walk has many alike, such as the responses to heartbeats. */
 const OLD_RESPONSES_MAX = 16;
 
 /** @param {import('../walker.js').Walk} walk */
@@ -13,10 +13,12 @@ export function readWithOldResponses({ world, rng }) {
   const { messages, cluster } = world;
   for (const node of world.nodes) {
     const reads = node.requests.flat().filter((index) => cluster.requests[index].operation.verb === 'read');
+    if (reads.length === 0 || node.owed > 0) continue;
     const first = messages.length;
-    if (reads.length === 0 || node.owed > 0 || !world.request(node, rng.pick(reads))) continue;
+    world.request(node, rng.pick(reads));
     const asked = messages.slice(first);
-    let left = asked.length > 0 ? OLD_RESPONSES_MAX : 0;
+    if (asked.length === 0) continue;
+    let left = OLD_RESPONSES_MAX;
     for (let index = first - 1; index >= 0 && left > 0 && node.owed > 0; index--) {
       const message = messages[index];
       const cause = message.to === node ? causeOf(world, message) : undefined;
