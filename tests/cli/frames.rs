@@ -30,7 +30,7 @@ fn each_frame_is_a_card_in_its_authors_words_or_in_plain_ones() {
         "| Bob | peer → **host** | Ann → **Bob** | Ann Cy → **Cy** |",
         "- Messages: ping (Bob → Cy).",
         "- Partition: Ann, Bob \\| Cy.",
-        "*Invariant violated*\n\nNeither dials the other again.",
+        "*Property violated*\n\nNeither dials the other again.",
         "| Bob | host | ✗ Bob | – |\n| Cy | host | ✗ Cy | – |",
     ] {
         assert!(text.contains(part), "{part} is not in {text}");

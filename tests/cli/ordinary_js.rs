@@ -119,7 +119,7 @@ fn the_chapters_class_fails_as_it_says_and_its_figures_have_plain_words() {
         let output = call_in(&folder, &format!("render --view over-time --as markdown --plugin adapter.js {script}"));
         assert_passes(&output);
         let text = out(&output);
-        assert!(text.contains("Two hosts remain**") && text.contains("*Invariant violated*"), "{text}");
+        assert!(text.contains("Two hosts remain**") && text.contains("*Property violated*"), "{text}");
         assert!(["Content:", "Lines:", "logs “", "js_timer", "Client"].iter().all(|it| !text.contains(it)), "{text}");
         text
     };

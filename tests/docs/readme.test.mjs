@@ -36,5 +36,5 @@ test('the install lines name the tarball of this version', async () => {
 test('the README’s frames show a partition, and then a failure', async () => {
   const options = { input: README.blocks('json')[0], encoding: 'utf8' };
   const { stdout, stderr } = spawnSync(await commandLine(), ['render', '--as', 'markdown', '-'], options);
-  assert.match(stdout, /The network splits.*Bob becomes host.*Invariant violated/s, stderr);
+  assert.match(stdout, /The network splits.*Bob becomes host.*Property violated/s, stderr);
 });

@@ -270,8 +270,8 @@ impl<'a> KeyFrames<'a> {
         let label = match (key.kind, phrase) {
             _ if self.is_turning_point(key.frame) => "Turning point".to_owned(),
             (KeyKind::Failure(usize::MAX), _) => "Assertion fails".to_owned(),
-            (KeyKind::Failure(_), _) => "Invariant violated".to_owned(),
-            (KeyKind::Recovered(_), _) => "Invariant restored".to_owned(),
+            (KeyKind::Failure(_), _) => "Property violated".to_owned(),
+            (KeyKind::Recovered(_), _) => "Property restored".to_owned(),
             (_, Some((phrase, node))) if !is_outside || is_major || !phrase.label.is_empty() => {
                 label_of(&phrase, &[node], roster)
             }

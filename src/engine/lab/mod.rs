@@ -150,7 +150,7 @@ pub trait Lab {
     /// The timeline label of each of those marks.
     fn mark_labels(&self, from: usize) -> Vec<MarkLabel> {
         let label = |mark: Mark| match mark.kind {
-            "failure" => "Invariant violated".to_owned(),
+            "failure" => "Property violated".to_owned(),
             _ => caption::shorten(&mark.words),
         };
         let marks = self.marks(from).into_iter();

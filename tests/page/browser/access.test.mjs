@@ -445,7 +445,7 @@ eachBrowser('on a phone neither the bar nor the drawer covers the focused elemen
   await oneTable(page);
   await tabTo('.bar');
   await openTools(page);
-  const passed = await tabTo('.invariants');
+  const passed = await tabTo('.properties');
   assert.ok(
     passed.some((place) => place.startsWith('More faults')),
     passed.join(),

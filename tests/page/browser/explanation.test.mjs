@@ -187,7 +187,7 @@ eachBrowser('the slides of a failure are the cards that explain it', async ({ op
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.show-steps'));
   await page.keyboard.press('p');
   await poll(() => textsOf(page, '.slides .moment:not([data-cover]) .moment-head > .status')).satisfies((badges) =>
-    assert.deepEqual(badges.slice(-2), ['Split', 'Invariant violated']),
+    assert.deepEqual(badges.slice(-2), ['Split', 'Property violated']),
   );
 });
 

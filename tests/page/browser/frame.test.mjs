@@ -87,7 +87,7 @@ eachBrowser.main('a run fills the window, and the list of events keeps its curre
   const page = await open();
   await show(page);
   await openTools(page);
-  const frame = ['.title', '.head-offers > button', '.invariants > summary', '.rail input', '.play'];
+  const frame = ['.title', '.head-offers > button', '.properties > summary', '.rail input', '.play'];
   const views = {
     'over-time': ['.moment[aria-current] .moment-head', ...CARD],
     state: [...ROWS, '.story', '.pane-picture'],
@@ -240,7 +240,7 @@ eachBrowser('an embed follows a dark background, and loads the tool panel only i
   assert.equal(hasTools(), false);
   await ask(page, (element) => element.setAttribute('controls', 'full'));
   await openTools(page);
-  await unfold(page, '.invariants');
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.invariants li'));
+  await unfold(page, '.properties');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.properties li'));
   assert.equal(hasTools(), true);
 });

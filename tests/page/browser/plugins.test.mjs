@@ -437,7 +437,9 @@ eachBrowser.slow('a plug-in without styles is legible, and is searched as it is'
   assert.equal(rule, '');
   await findCounterexample(page);
   await page.locator('#checker .checker-buttons .main-button').click();
-  await poll(() => textOf(page, '.outcome-room .outcome.broken')).match(/^an (assertion|invariant) fails at step \d+$/);
+  await poll(() => textOf(page, '.outcome-room .outcome.broken')).match(
+    /^(an assertion|a property) fails at step \d+$/,
+  );
   await poll(() => page.title()).match(/^“Untouched” is violated/);
 
   await untilStoredRun(page, (text) => text.includes('"name":"plain"'));

@@ -60,7 +60,7 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   await until(page, (element) => element.paused);
   await settle(page);
   const outcome = await poll(() => textOf(page, '.outcome-room .outcome')).match(
-    /^an invariant fails at step \d+, as intended/,
+    /^a property fails at step \d+, as intended/,
   );
   await poll(() => textsOf(page, '.marks .mark-failure')).notDeepEqual([]);
   const first = Number(/\d+/.exec(outcome)?.[0]);
@@ -71,7 +71,7 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   const sought = await ask(page, (element) => element.seek({ marker: 'failure' }).then(() => element.frame));
   assert.equal(sought, first, 'heading and key lead to the same frame');
   await tool(page, 'faults');
-  await unfold(page, '.invariants');
+  await unfold(page, '.properties');
   await until(page, (element) => element.shadowRoot?.querySelector('.checks .broken .link'));
   const linked = await ask(page, async (element) => {
     const frames = [];

@@ -153,7 +153,7 @@ eachBrowser('among 500 tables, each fault has a mark, and a violation is one cli
     return { x: left + width / 2, y: top + height / 2 };
   });
   await page.mouse.click(x + 3, y);
-  await poll(() => textOf(page, '.moment.is-failing[aria-current] .status')).equal('Invariant violated');
+  await poll(() => textOf(page, '.moment.is-failing[aria-current] .status')).equal('Property violated');
 });
 
 eachBrowser('an embed with all controls has the same screen, and one without keeps its table', async ({ open }) => {

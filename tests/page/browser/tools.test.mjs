@@ -380,7 +380,7 @@ eachBrowser.slow('the cards are exported as offline slides with the keys of Pres
     const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
     return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
   });
-  assert.match(history, /\|✗ Invariant violated\|.*\|Jean-Pierre\|.*#raft\/r-vote-once$/);
+  assert.match(history, /\|✗ Property violated\|.*\|Jean-Pierre\|.*#raft\/r-vote-once$/);
 
   const slides = await open('/tests/data/pages/blank.html');
   await slides.setContent(text);

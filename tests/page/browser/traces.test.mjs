@@ -31,7 +31,7 @@ eachBrowser.short('a trace that is dropped on the page is a run that nobody can 
   for (const id of ['nodes-tool', 'seed-tool', 'protocol-tool'])
     await poll(() => page.$eval(`#${id}`, (tool) => /** @type {HTMLElement} */ (tool).hidden)).equal(true, id);
   await openTools(page);
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.invariants[open]')?.checkVisibility());
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.properties[open]')?.checkVisibility());
   const pageTools = await page.$$eval('#editor, #checker', (all) => all.map((tool) => tool.checkVisibility()));
   assert.deepEqual(pageTools, [false, false]);
   const tools = await ask(page, ({ shadowRoot }) =>

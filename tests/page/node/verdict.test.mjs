@@ -61,16 +61,16 @@ test('the verdict never passes while a property is violated, at any frame', () =
 test('the verdict names the earliest failure', () => {
   assert.equal(
     verdict({ outcome: BROKEN, last: brokenAt(37) }, 'broken'),
-    'broken 37: an invariant fails at step 37, as intended',
+    'broken 37: a property fails at step 37, as intended',
   );
   assert.equal(
     verdict({ outcome: BROKEN, last: brokenAt(50) }, 'broken'),
     'broken 40: an assertion fails at step 40, as intended',
   );
-  assert.match(verdict({ outcome: BROKEN, isAssertionAt: () => false }), /^broken 40: an invariant fails/);
+  assert.match(verdict({ outcome: BROKEN, isAssertionAt: () => false }), /^broken 40: a property fails/);
   assert.equal(
     verdict({ outcome: BROKEN, failure: 45 }, 'broken'),
-    'broken 45: an invariant fails at step 45, as intended',
+    'broken 45: a property fails at step 45, as intended',
   );
 });
 

@@ -331,7 +331,7 @@ export async function tool(page, name) {
   await drawn(page);
 }
 
-/** Opens a fold of the drawer's selected tab, or `.invariants`. @param {Page} page @param {string} selector */
+/** Opens a fold of the drawer's selected tab, or `.properties`. @param {Page} page @param {string} selector */
 export async function unfold(page, selector) {
   const isOpen = await ask(page, ({ shadowRoot }, part) => shadowRoot?.querySelector(part)?.open, selector);
   if (!isOpen) await press(page, `${selector} > summary`);

@@ -136,12 +136,12 @@ function toolsOf(send) {
   // The lab's page puts the model checker here.
   const checker = h('slot', { name: 'check' });
   const toolBody = h('div', { class: 'tool-body' }, ...Object.values(panels).map(({ section }) => section), checker);
-  const invariants = h('details', { class: 'invariants' });
-  for (const scroller of [toolBody, invariants]) cueScrolling(scroller);
+  const properties = h('details', { class: 'properties' });
+  for (const scroller of [toolBody, properties]) cueScrolling(scroller);
   const explanation = h('section', { class: 'explanation', hidden: true, 'aria-label': 'Explanation of the failure' });
   const toolHead = h('div', { class: 'tool-head' }, toolTabs, close);
-  const toolPanel = h('aside', { class: 'panels', 'aria-label': 'Tools' }, toolHead, explanation, toolBody, invariants);
-  return { panels, toolHead, toolTabs, checker, explanation, toolBody, invariants, toolPanel };
+  const toolPanel = h('aside', { class: 'panels', 'aria-label': 'Tools' }, toolHead, explanation, toolBody, properties);
+  return { panels, toolHead, toolTabs, checker, explanation, toolBody, properties, toolPanel };
 }
 
 /** @param {Send} send */

@@ -97,7 +97,7 @@ export function drawNodes(list, data, layout, send) {
       item.style.translate = `${x}em ${y}em`;
       const toneClass = tone === '' ? [] : [`tone-${tone}`];
       setAttribute(node, 'class', ['cluster-node', row.status, colourOf(term), ...toneClass, ...classes].join(' '));
-      const words = [row.name, word, termText, hasActed && 'just acted', isFailed && 'violates an invariant'];
+      const words = [row.name, word, termText, hasActed && 'just acted', isFailed && 'violates a property'];
       setAttribute(node, 'title', words.filter(Boolean).join(', '));
       const short = labels.get(row.name) ?? row.name;
       const inDisc = fitName(isAbbreviated ? short : row.name, short, layout.radius);

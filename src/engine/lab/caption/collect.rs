@@ -251,7 +251,7 @@ impl Found {
         };
         let highlight = match source {
             Source::CutShort => Some(Highlight::fault("crash")),
-            Source::Violation(_) => Some(Highlight::violation("Invariant violated")),
+            Source::Violation(_) => Some(Highlight::violation("Property violated")),
             _ if !phrase.fault.is_empty() => Some(Highlight::fault(phrase.fault)),
             _ => None,
         };
@@ -347,11 +347,11 @@ impl Found {
                 self.add_cut_short(key.node)
             }
             KeyKind::Failure(index) => {
-                let phrase = say("“$0” ^be violated", &[&title(index)]).label("invariant violated");
+                let phrase = say("“$0” ^be violated", &[&title(index)]).label("property violated");
                 self.add((None, phrase), Source::Violation(index), Importance::Major);
             }
             KeyKind::Recovered(index) => {
-                let phrase = say("“$0” ^be no longer violated", &[&title(index)]).label("invariant restored");
+                let phrase = say("“$0” ^be no longer violated", &[&title(index)]).label("property restored");
                 self.add((None, phrase), Source::Recovery(index), Importance::Key);
             }
             _ => {}
@@ -496,7 +496,7 @@ impl Found {
                     let mut phrase = phrase_of(why, node, None, roster);
                     add_columns(&mut phrase, cells.iter().map(|(_, column)| *column));
                     if phrase.label.is_empty() {
-                        phrase.label = "invariant violated";
+                        phrase.label = "property violated";
                     }
                     self.add((Some(node), phrase), Source::Violation(index), Importance::Major).violates =
                         property.title;
@@ -507,7 +507,7 @@ impl Found {
                         Finding::Holds => "“$0” ^hold again",
                         _ => "“$0” ^get more time to recover",
                     };
-                    let phrase = say(template, &[&property.title]).label("invariant restored");
+                    let phrase = say(template, &[&property.title]).label("property restored");
                     self.add((None, phrase), Source::Recovery(index), Importance::Key);
                 }
                 _ => {}

@@ -36,7 +36,7 @@ pub(crate) fn of_recording<L: Lab + ?Sized>(lab: &mut L, since: usize, frame: us
         if !result.words.is_empty() {
             sentences.push(std::mem::replace(&mut headline, &result.words).clone());
         }
-        "Invariant violated".clone_into(&mut label);
+        "Property violated".clone_into(&mut label);
     }
     sentences.extend(lead.iter().flat_map(|line| &line.reasons).take(NARRATED_MAX).map(|reason| reason.text.clone()));
     let mut others: Vec<&str> = Vec::new();
@@ -62,7 +62,7 @@ pub(crate) fn of_recording<L: Lab + ?Sized>(lab: &mut L, since: usize, frame: us
     }
     Caption {
         columns,
-        highlight: violated.map(|_| Highlight::violation("Invariant violated")),
+        highlight: violated.map(|_| Highlight::violation("Property violated")),
         violates: violated.and_then(|(_, property)| english::violation(property.title)).unwrap_or_default(),
         ..Caption::new(headline, &sentences, label, since_ms, frame - since)
     }

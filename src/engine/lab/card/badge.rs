@@ -59,11 +59,11 @@ pub(super) fn choose(
     }
     let is_violated = frame.properties.iter().any(|property| property.status == "broken");
     if request.is_written() && request.replaces_marks {
-        return badge(BadgeKind::Violation, if is_violated { "Invariant violated" } else { GOES_WRONG });
+        return badge(BadgeKind::Violation, if is_violated { "Property violated" } else { GOES_WRONG });
     }
     if frame.mark == "failure" {
         let of_assertion = if request.is_written() { GOES_WRONG } else { "Assertion fails" };
-        let text = if lab.is_assertion_failure(frame.frame) { of_assertion } else { "Invariant violated" };
+        let text = if lab.is_assertion_failure(frame.frame) { of_assertion } else { "Property violated" };
         return badge(BadgeKind::Violation, text);
     }
     // An explanation's table has a headline of its own, and may span faults that it is not about.

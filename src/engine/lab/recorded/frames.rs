@@ -80,7 +80,7 @@ impl TraceLab {
         };
         let marked = failure.into_iter().flatten().map(|(_, column)| self.columns[*column].id);
         let highlight = match failure {
-            Some(_) => Some(Highlight::violation("Invariant violated")),
+            Some(_) => Some(Highlight::violation("Property violated")),
             None if rows.iter().any(goes_down) => Some(Highlight::fault("crash")),
             None => (has_new_sides && is_parted).then(|| Highlight::fault("partition")),
         };

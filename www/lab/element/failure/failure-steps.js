@@ -82,11 +82,11 @@ function stateOf({ lab, shown }, frame, node) {
 function headOf(scene, explanation, failed) {
   const { frame, headline, requirement, stepsSummary } = explanation;
   const violation = violationAt(scene, failed);
-  const isInvariant = violation?.kind === 'invariant';
-  const verdict = isInvariant ? `“${violation.title}” is violated` : 'An assertion fails';
+  const isProperty = violation?.kind === 'property';
+  const verdict = isProperty ? `“${violation.title}” is violated` : 'An assertion fails';
   // A plug-in's property that only returns false has no sentence of its own.
-  const repeatsTitle = isInvariant && headline === `“${violation.title}” does not hold`;
-  const sentences = [!repeatsTitle && `${headline}.`, !isInvariant && requirement, stepsSummary].filter(Boolean);
+  const repeatsTitle = isProperty && headline === `“${violation.title}” does not hold`;
+  const sentences = [!repeatsTitle && `${headline}.`, !isProperty && requirement, stepsSummary].filter(Boolean);
   return {
     title: `${verdict} at step\u00a0${grouped(stepOf(frame, scene.model.start))}`,
     summary: sentences.join(' ') + (violation ? addendumOf({ ...violation, overdue: '' }) : ''),

@@ -50,7 +50,7 @@ export function remedyAt(scene, frame, proven) {
   const lines = suspects.map(({ id, isOn }) => `rule ${id} ${isOn ? 'off' : 'on'}`);
   const command = isScript ? replaying([], lines) : (undoing(scene, lines) ?? replayingAgain(scene, lines));
   const title = `Replay with the ${noun} ${isMixed ? 'switched' : state}`;
-  // A script's fix is for its assertions, and an invariant may be violated for another reason.
+  // A script's fix is for its assertions, and a property may be violated for another reason.
   const scripted = rules.filter(({ id }) => isScript && verdict?.fixedBy.includes(id));
   const isOther = scripted.length > 0 && proven.length > 0 && !scripted.some(({ id }) => proven.includes(id));
   const aside = isOther

@@ -15,7 +15,7 @@ import { grouped } from '../../text/format.js';
 const summaries = new WeakMap();
 
 /**
- * The invariants that are violated at a frame, the latest first.
+ * The properties that are violated at a frame, the latest first.
  * @param {Scene['lab']['setup']} setup
  * @param {Frame} frame
  */
@@ -81,11 +81,11 @@ export function violationAt(scene, frame) {
   }
   if (!latest) {
     const help = 'The tool that recorded this trace reports a violation in this state.';
-    return { ...common, kind: 'invariant', title: 'The checked invariant', help, words: frame.sentence, others: [] };
+    return { ...common, kind: 'property', title: 'The checked property', help, words: frame.sentence, others: [] };
   }
   const { title, help } = latest;
   const overdue =
     start !== frame && start.frame > since ? `It stopped holding at step ${since} and did not recover in time.` : '';
-  const invariant = { title, help, words: latest.words, overdue, isPast: frame.past.includes(latest.id) };
-  return { ...common, ...invariant, kind: 'invariant', others: titles(others) };
+  const property = { title, help, words: latest.words, overdue, isPast: frame.past.includes(latest.id) };
+  return { ...common, ...property, kind: 'property', others: titles(others) };
 }

@@ -4,7 +4,7 @@
  */
 
 /** The regions of the element, innermost first. */
-const PARTS = '.menu, .panel-body, .invariants, .about, .notices, .compare, .story, .pane, .bar, .main';
+const PARTS = '.menu, .panel-body, .properties, .about, .notices, .compare, .story, .pane, .bar, .main';
 
 /** Elements that cannot hold focus. Checking computed styles instead would force a recalculation on every render. */
 const UNFOCUSABLE = '[hidden], [data-skimmed] :is(.state .timers, .others, .reasons)';

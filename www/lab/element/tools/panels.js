@@ -1,5 +1,5 @@
 /**
- * Draws the drawer of tools: the visible sections of the selected tab, and the status of the invariants.
+ * Draws the drawer of tools: the visible sections of the selected tab, and the status of the properties.
  */
 
 import { isChanged } from '../../run/time/marks.js';
@@ -120,7 +120,7 @@ export function drawPanels(scene) {
     requirements: () => lab.setup.requirements,
     isAlone: isFixed,
   };
-  renderChecks(layout.invariants, checks, send);
+  renderChecks(layout.properties, checks, send);
   /** @type {Record<string, boolean>} */
   const hasTab = {
     why: shown.failure !== undefined && !shown.series?.steps,

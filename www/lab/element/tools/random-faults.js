@@ -1,5 +1,5 @@
 /**
- * The Random faults panel. It injects seeded faults, searches for a seed that violates an invariant, and minimises the
+ * The Random faults panel. It injects seeded faults, searches for a seed that violates a property, and minimises the
  * faults of a failing run.
  */
 
@@ -147,7 +147,7 @@ function formOf(defaults) {
  * @param {PanelNeeds} needs
  * @param {Panel} panel
  * @returns {Start}
- * @throws {Error} if an invariant is already violated
+ * @throws {Error} if a property is already violated
  */
 function startOf({ lab, playback }, panel) {
   playback.pause();
@@ -159,7 +159,7 @@ function startOf({ lab, playback }, panel) {
       : { branch, frame, timeMs: Math.floor(playback.position()) };
   Object.assign(panel, { last: null, short: null });
   if (start.branch === branch && lab.frame({ frame: start.frame }).properties.some(({ status }) => status === 'broken'))
-    throw new Error('An invariant is already violated here. Go back to an earlier step.');
+    throw new Error('A property is already violated here. Go back to an earlier step.');
   return start;
 }
 

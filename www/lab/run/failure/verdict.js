@@ -38,7 +38,7 @@ function firstFailure(outcome, properties) {
  * @param {boolean} [run.isChanged] - the user has changed the run, so its assertions do not judge it
  * @param {number} [run.start] - the frame after which steps are counted
  * @param {number | undefined} [run.failure] - the frame of the branch's main failure
- * @param {(frame: number) => boolean | undefined} [run.isAssertionAt] - whether no invariant fails there, if known
+ * @param {(frame: number) => boolean | undefined} [run.isAssertionAt] - whether no property fails there, if known
  * @returns {Verdict}
  */
 export function verdictOf({
@@ -63,7 +63,7 @@ export function verdictOf({
   const frame = first === null ? null : Math.max(first, (isScript && !isChanged) || isFree ? (failure ?? 0) : 0);
   const step = stepOf(frame ?? 0, start);
   if (isMeasured && outcome.status === 'broken') {
-    const kind = (isAssertionAt?.(frame ?? 0) ?? frame === outcome.frame) ? 'an assertion' : 'an invariant';
+    const kind = (isAssertionAt?.(frame ?? 0) ?? frame === outcome.frame) ? 'an assertion' : 'a property';
     return { status: 'broken', words: `${kind} fails at step ${step}${declared(setup, 'broken', isScript)}`, frame };
   }
   if (broken.length > 0) {

@@ -61,7 +61,7 @@ export async function openRealTime(simulated, open, signal) {
     const agenda = new Agenda(plan.agenda.slice(together));
     const watch = new Watch(withJournal(await open(cluster.head)), { cluster, agenda, plan }, problems);
     const notices = plan.hasEnd
-      ? ['A real-time cluster ignores the script’s end and assertions. Invariants are checked.']
+      ? ['A real-time cluster ignores the script’s end and assertions. Properties are checked.']
       : [];
     const awaited = plan.agenda
       .filter(({ isStart }) => isStart)

@@ -108,7 +108,7 @@ export function mainFailureOf(lab, marks) {
 const failureKinds = new WeakMap();
 
 /**
- * Whether only an assertion fails at a frame. The mark cannot tell, since an assertion may be about an invariant.
+ * Whether only an assertion fails at a frame. The mark cannot tell, since an assertion may be about a property.
  * @param {Pick<Lab, 'failure' | 'status'>} lab
  * @param {number} frame
  * @returns {boolean | undefined} undefined if the core does not say

@@ -13,7 +13,7 @@ import { renderTable } from '../../../viewer/table/parts.js';
 /** @typedef {import('../commands.js').Send} Send */
 
 /**
- * `violation`: the first invariant that the branch violates, at any time.
+ * `violation`: the first property that the branch violates, at any time.
  * @typedef {object} Side
  * @property {string} name
  * @property {Frame} frame
@@ -157,7 +157,7 @@ function drawSide(parts, data, send) {
   const isPast = violation !== null && violation.frame <= frame.frame;
   const verdict = violation
     ? `“${violation.title}” is violated${isPast || later ? '' : ' later'}.`
-    : 'No invariant is violated.';
+    : 'No property is violated.';
   parts.outcome.replaceChildren(icon(violation ? 'alert' : 'tick'), h('b', { text: verdict }), violation?.words ?? '');
   if (later) parts.outcome.prepend(h('span', { class: 'label', text: `Then, at step ${later.step}` }));
 }

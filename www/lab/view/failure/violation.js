@@ -1,5 +1,5 @@
 /**
- * A violation in one line: which invariant, and what went wrong.
+ * A violation in one line: which property, and what went wrong.
  */
 
 import { button, h, icon, once, show } from '../../../viewer/dom.js';
@@ -7,13 +7,13 @@ import { prose } from '../../../viewer/parts/prose.js';
 
 /**
  * @typedef {object} Violation
- * @property {'invariant' | 'assertion'} kind
- * @property {string} title - the invariant's name
+ * @property {'property' | 'assertion'} kind
+ * @property {string} title - the property's name
  * @property {string} help - what it requires
  * @property {string} words - what went wrong
  * @property {string} [overdue] - says since when a property that had time to recover has not held
  * @property {boolean} [isPast] - it has happened earlier, and the table no longer shows it
- * @property {string[]} others - the titles of the other invariants that are violated at the same time
+ * @property {string[]} others - the titles of the other properties that are violated at the same time
  * @property {number} frame - the frame at which it began
  * @property {string} when - the time at which it is established, or its step where time stands still
  * @property {string} step - "step 123"

@@ -1,5 +1,5 @@
 /**
- * The foot of the drawer: one line that says whether anything is violated. It unfolds into the protocol's invariants and
+ * The foot of the drawer: one line that says whether anything is violated. It unfolds into the protocol's properties and
  * the script's assertions, each with its status and a link to its failure.
  */
 
@@ -10,7 +10,7 @@ import { button, h, icon, keep, once, show } from '../../../viewer/dom.js';
 /** @typedef {{title: string, help: string} & Pick<PropertyResult, 'status' | 'words' | 'frame'>} Check */
 
 const SIGNS = /** @type {const} */ ({ open: 'more', holds: 'tick', broken: 'cross', unchecked: 'ring' });
-const INVARIANT = { open: 'not yet', holds: 'holds', broken: 'violated', unchecked: 'not checked' };
+const PROPERTY = { open: 'not yet', holds: 'holds', broken: 'violated', unchecked: 'not checked' };
 const ASSERTION = { open: 'pending', holds: 'passed', broken: 'failed', unchecked: 'not checked' };
 
 /**
@@ -30,26 +30,26 @@ const ASSERTION = { open: 'pending', holds: 'passed', broken: 'failed', unchecke
 export function renderChecks(host, data, send) {
   if (!host.firstChild) {
     const list = (/** @type {string} */ name) => h('ul', { class: `checks ${name}` });
-    host.append(h('summary'), list('of-invariants'), h('h4', { text: 'Assertions' }), list('of-assertions'));
+    host.append(h('summary'), list('of-properties'), h('h4', { text: 'Assertions' }), list('of-assertions'));
     host.open = data.isAlone;
     host.addEventListener('toggle', () => send({ do: 'redraw' }));
   }
-  const [summary, invariants, heading, assertions] = /** @type {HTMLElement[]} */ ([...host.children]);
-  if (!summary || !invariants || !heading || !assertions) return;
-  const checks = invariantsOf(data);
+  const [summary, properties, heading, assertions] = /** @type {HTMLElement[]} */ ([...host.children]);
+  if (!summary || !properties || !heading || !assertions) return;
+  const checks = propertiesOf(data);
   const words = summaryOf(checks, data.expectations);
   once(summary, words.text, () => {
     summary.className = words.status;
     summary.replaceChildren(icon(SIGNS[words.status]), words.text, icon('down'));
   });
   if (!host.open) return;
-  drawChecks(invariants, checks, INVARIANT, send);
+  drawChecks(properties, checks, PROPERTY, send);
   show(heading, data.expectations.length > 0);
   drawChecks(assertions, assertionsOf(data), ASSERTION, send);
 }
 
 /** The violated ones come first. @param {ChecksData} data @returns {Check[]} */
-function invariantsOf({ properties, statuses }) {
+function propertiesOf({ properties, statuses }) {
   const checks = properties.map(({ id, title, help }) => {
     const { status = 'open', words = '', frame = null } = statuses.find((one) => one.id === id) ?? {};
     // Only a violation is explained in the list, so that its height is stable while the run plays.
@@ -70,20 +70,20 @@ function assertionsOf({ expectations, requirements }) {
   }));
 }
 
-/** @param {Check[]} invariants @param {ChecksData['expectations']} assertions @returns {{status: Check['status'], text: string}} */
-function summaryOf(invariants, assertions) {
+/** @param {Check[]} properties @param {ChecksData['expectations']} assertions @returns {{status: Check['status'], text: string}} */
+function summaryOf(properties, assertions) {
   const broken = (/** @type {{status: string}[]} */ all) => all.filter(({ status }) => status === 'broken').length;
-  const [violated, failed] = [broken(invariants), broken(assertions)];
+  const [violated, failed] = [broken(properties), broken(assertions)];
   if (violated > 0)
-    return { status: 'broken', text: `${violated} ${violated === 1 ? 'invariant is' : 'invariants are'} violated` };
+    return { status: 'broken', text: `${violated} ${violated === 1 ? 'property is' : 'properties are'} violated` };
   if (failed > 0)
     return { status: 'broken', text: `${failed} ${failed === 1 ? 'assertion fails' : 'assertions fail'}` };
-  if (invariants.length === 0) return { status: 'unchecked', text: 'There are no invariants to check' };
-  const isEach = invariants.every(({ status }) => status === 'holds');
-  return { status: 'holds', text: isEach ? 'All invariants hold' : 'No invariant is violated' };
+  if (properties.length === 0) return { status: 'unchecked', text: 'There are no properties to check' };
+  const isEach = properties.every(({ status }) => status === 'holds');
+  return { status: 'holds', text: isEach ? 'All properties hold' : 'No property is violated' };
 }
 
-/** @param {Element} list @param {Check[]} checks @param {typeof INVARIANT} statuses @param {Send} send */
+/** @param {Element} list @param {Check[]} checks @param {typeof PROPERTY} statuses @param {Send} send */
 function drawChecks(list, checks, statuses, send) {
   keep(
     list,
