@@ -201,6 +201,16 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   assert.equal(markOnNextVisit, '', 'the next visit does not run the link’s code');
 });
 
+eachBrowser('a long name of a protocol stays inside the header’s picker', async ({ open }) => {
+  const page = await open(PAGE + (await linkWith(toy('s.n = 1'))));
+  await untilText(page, '#protocol-name', /^toy \(code from this link\)$/);
+  for (const width of [320, 760, 800, 900, 1100]) {
+    await page.setViewport({ width, height: 600 });
+    const right = (selector) => page.$eval(selector, (part) => part.getBoundingClientRect().right);
+    assert.ok((await right('#scenario')) <= (await right('.picker-field')) + 1, `at ${width} px`);
+  }
+});
+
 eachBrowser(
   'a link’s code is text, cannot pose as a shipped protocol, and needs a page’s consent',
   async ({ open }) => {
