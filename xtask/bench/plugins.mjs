@@ -20,8 +20,11 @@ const STEPS = 10_000;
 const EDITED_FRAMES = 1_000;
 const SEARCH_MAX_MS = 30_000;
 
-/** Each round times out before it ends, so the ballots rise for ever, and no step's answer is remembered from before. */
-const DUEL = `nodes a b c\nseed 1\nrules -grow_waits\nparams retry=20ms\nnetwork latency=25ms\nat 1s propose x at a\nat 1s propose y at c\n`;
+/**
+ * Each round times out before it ends, so the ballots rise for ever, and no step's answer is remembered from before.
+ * The edited frames end before the deadline of liveness: an edit of a failing run also replays the old code.
+ */
+const DUEL = `nodes a b c\nseed 1\nrules -grow_waits\nparams retry=12ms\nnetwork latency=15ms\nat 1s propose x at a\nat 1s propose y at c\n`;
 
 /** @param {string} what @param {number} ms @param {number} [maxMs] @returns {Row} */
 function timed(what, ms, maxMs) {
