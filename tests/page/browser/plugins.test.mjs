@@ -206,8 +206,8 @@ eachBrowser('a long name of a protocol stays inside the header’s picker', asyn
   await untilText(page, '#protocol-name', /^toy \(code from this link\)$/);
   for (const width of [320, 760, 800, 900, 1100]) {
     await page.setViewport({ width, height: 600 });
-    const right = (selector) => page.$eval(selector, (part) => part.getBoundingClientRect().right);
-    assert.ok((await right('#scenario')) <= (await right('.picker-field')) + 1, `at ${width} px`);
+    const overflow = await page.$eval('.picker-field', (field) => field.scrollWidth - field.clientWidth);
+    assert.equal(overflow, 0, `at ${width} px`);
   }
 });
 
