@@ -152,6 +152,7 @@ fn a_line_that_cannot_mean_what_it_says_is_refused_by_every_command() {
         ("expect by 7 role a is leader", "needs a unit"),
         ("at 6000 crash b", "needs a unit"),
         ("params heartbeat=500", "needs a unit"),
+        ("at 1s chaos seed=1 every=700 for 1s", "needs a unit"),
     ] {
         let script = format!("{WRITE}{line}\n");
         let assert_refused = |args: &[&str], script: &str| {

@@ -16,7 +16,7 @@ use super::task::Task;
 use crate::model::{Model, Presentation};
 use crate::node::NodeId;
 use crate::remote::{RemoteCall, Reply};
-use crate::scenario::{Diagnostic, Judge, Next, Scenario, TIME_MS_MAX};
+use crate::scenario::{Diagnostic, Judge, Next, Scenario, TIME_MS_MAX, with_units};
 use crate::timeline::{Line, Position, Timeline};
 use crate::world::{Action, CrashCause, NodeInput, Step, World};
 
@@ -175,7 +175,8 @@ impl<P: Presentation> Session<P> {
         let at_ms = at_ms.unwrap_or(0).min(next_ms).min(TIME_MS_MAX).max(world.now_ms());
         world.check(&action).map_err(plain)?;
         let position = self.timeline.position();
-        self.pending_actions.push_back(PendingAction { position, at_ms, action, words: line.trim().into() });
+        let words = with_units(world, line.trim()).into();
+        self.pending_actions.push_back(PendingAction { position, at_ms, action, words });
         Ok(())
     }
 

@@ -232,6 +232,23 @@ fn a_sliced_replay_equals_an_unsliced_one_despite_seeks() {
 }
 
 #[test]
+fn a_time_that_was_entered_without_a_unit_has_one_in_the_script() {
+    for (entered, written) in [
+        ("param step=4096 at b", "param step=4096ms at b"),
+        ("network latency=30 loss=0% jitter=5", "network latency=30ms loss=0% jitter=5ms"),
+        ("delay next WC_PING b -> c by 20", "delay next WC_PING b -> c by 20ms"),
+        ("chaos seed=3 drop=1 every=700 by=30 for 900", "chaos seed=3 drop=1 every=700ms by=30ms for 900ms"),
+        ("send höhe 20 at b", "send höhe 20 at b"),
+    ] {
+        let mut lab = here("protocol watercraft\nnodes b c d\nseed 7\nrun 2s\n");
+        Hosts::default().act(&mut *lab, entered);
+        let script = lab.script();
+        assert!(script.lines().any(|line| line.ends_with(written)), "{script}");
+        assert_eq!(crate::scenario::read_checked(&registry(), &script, None).err(), None, "{script}");
+    }
+}
+
+#[test]
 fn a_new_branch_is_evaluated_in_slices_before_it_continues() {
     // The expectation is decided before the fork.
     let script = "protocol watercraft\nnodes b c d\nseed 7\nparams step=100ms\nrun 12s\nexpect from 0s until 1s count WC_PING b -> any is at least 5\n";

@@ -1,7 +1,7 @@
 //! Converts between script lines and actions, resolving names against the current state of a world.
 
 use super::diagnostic::{Diagnostic, choices, quoted};
-use super::lexer::{Line, Word};
+use super::lexer::{Line, Word, without_bom};
 use super::parsed_action::{COUNTER, EnvelopeVerb, Known, ParsedAction, TimerVerb};
 use super::roles::{Choice, bind};
 use super::stored::current_timer;
@@ -23,6 +23,24 @@ use crate::world::{Action, CrashCause, Repeat, Status, World};
 /// The line is not an action, refers to something that does not exist, or has a role that does not identify a node.
 pub fn read_line<P: Presentation>(world: &World<P>, line: &str) -> Result<Action<P>, Diagnostic> {
     read_choosing(world, line, Choice::First, &|_| false)
+}
+
+/// A valid action line with `ms` after each time that has no unit. Stored actions may have such times, but a script
+/// that repeats them would be refused.
+pub fn with_units<P: Presentation>(world: &World<P>, text: &str) -> String {
+    let Some(line) = Line::cut(None, text) else { return String::new() };
+    let vocabulary = Vocabulary::of(&P::info(world.rules()));
+    _ = Known { vocabulary: &vocabulary, roster: world.roster() }.parse_action::<P>(&mut line.reader());
+    // An action has no other kind of finding.
+    let unitless = line.take_findings();
+    let mut spelled = String::new();
+    for (column, character) in (1..).zip(without_bom(text).chars()) {
+        spelled.push(character);
+        if unitless.iter().any(|time| time.to == Some(column + 1)) {
+            spelled.push_str("ms");
+        }
+    }
+    spelled
 }
 
 /// Checks that a line is an action which some moment of a run with these nodes could allow.

@@ -91,7 +91,7 @@ mod write_script;
 pub use crate::timed::generators::sweep::{NetworkFault, Trial};
 pub(crate) use act::check_line;
 pub(crate) use act::write_treatment;
-pub use act::{envelope_kind, read_line, write_action, write_envelope, write_trap};
+pub use act::{envelope_kind, read_line, with_units, write_action, write_envelope, write_trap};
 pub use check_lines::{CheckLines, Shortest, read_asked_with, without_check_lines};
 pub use completion::Completion;
 pub use condition::Condition;

@@ -3,7 +3,7 @@
 use consensus_lab::protocol::pocket::Socketed;
 use consensus_lab::protocol::watercraft::WaterCraft;
 use consensus_lab::scenario::{Scenario, read};
-use consensus_lab_engine::scenario::{Next, ScriptCursor, play, write_action, write_script};
+use consensus_lab_engine::scenario::{Next, ScriptCursor, play, with_units, write_action, write_script};
 use consensus_lab_sim::schedule::earliest;
 use consensus_lab_sim::timeline::{Line, Timeline};
 use proptest::prelude::*;
@@ -39,8 +39,8 @@ proptest! {
             actions.retain(|action| world.check(action).is_ok());
             let line = write_action(world, which.get(&actions));
             let action = scenario.read_line(world, &line).unwrap();
-            let now_ms = world.now_ms();
-            if timeline.push(now_ms, action, Some(Line::by_hand(line.as_str()))).is_ok() {
+            let (now_ms, line) = (world.now_ms(), Line::by_hand(with_units(world, &line)));
+            if timeline.push(now_ms, action, Some(line)).is_ok() {
                 run_on(&scenario, &mut timeline, 150);
             }
         }

@@ -46,6 +46,9 @@ pub(super) fn chaos<P: Model>(words: &mut Reader<'_, '_>) -> Result<Action<P>, D
             }
             _ => Chaos::quiet().set(id, value),
         };
+        if matches!(id, "every" | "by") {
+            line.reject_if_unitless(word.part(id.len() + 1, value));
+        }
         match attempt {
             Ok(()) => settings.push((id, value)),
             Err(ParamError::Unknown(_)) => {
