@@ -15,7 +15,7 @@ const STALLS = path.join(ROOT, 'tests', 'data', 'planted', 'stalls');
 const LIMIT = '15s';
 const CORRECT_LIMIT = '20s';
 const SHOWN_SHARE_MIN = 0.85;
-const CPU_SECONDS_MAX = 5;
+const SECONDS_MAX = 5;
 
 const read = (/** @type {string} */ file) => readFileSync(path.join(STALLS, file), 'utf8');
 const hasLines = (/** @type {Finding} */ it) => it?.explanation?.steps.some(({ lines }) => lines.length > 0);
@@ -24,7 +24,7 @@ const hasLines = (/** @type {Finding} */ it) => it?.explanation?.steps.some(({ l
  * @param {Command} program
  * @param {string} code
  * @param {string} limit
- * @returns {Promise<{outcome: string, failure: Finding, cpuSeconds: number}>}
+ * @returns {Promise<{outcome: string, failure: Finding, seconds: number}>}
  */
 async function tested(program, code, limit) {
   const folder = mkdtempSync(path.join(tmpdir(), 'stalls-'));
@@ -32,22 +32,22 @@ async function tested(program, code, limit) {
   writeFileSync(file, code);
   const command = [...program, file, '--threads=1', '--json', `--time-limit=${limit}`];
   command.push(`--seed=${process.env['CONSENSUS_LAB_SEED'] ?? 1}`);
-  // Node.js does not report the CPU time of a child.
-  const { output } = await run('sh', ['-c', '"$@" 2>/dev/null; times', 'sh', ...command], { mode: 'quiet' });
+  // By the clock: the CPU time of a child leaves out its engine for `--trust`, which is a process of its own.
+  const began = performance.now();
+  const { output } = await run('sh', ['-c', '"$@" 2>/dev/null', 'sh', ...command], { mode: 'quiet' });
+  const seconds = (performance.now() - began) / 1000;
   rmSync(folder, { recursive: true });
-  const [json = '', , times = ''] = output.split('\n');
-  const report = JSON.parse(json);
+  const report = JSON.parse(output);
   if (report.error) throw new Stop(`The plug-in does more than stall: ${report.error.message}`);
-  const parts = [...times.matchAll(/(\d+)m([\d.]+)s/g)].map(([, min, s]) => 60 * Number(min) + Number(s));
-  return { ...report, cpuSeconds: parts.reduce((sum, part) => sum + part) };
+  return { ...report, seconds };
 }
 
-/** The CPU time of the search that shows a mutant, or Infinity. @param {Command} program @param {Mutant} mutant */
+/** The time of the search that shows a mutant, or Infinity. @param {Command} program @param {Mutant} mutant */
 async function secondsToShow(program, { name, edit: [old, edited] }) {
   const code = read(`${name}.js`);
   if (!code.includes(old)) throw new Stop(`${name}.js no longer has “${old}”.`);
-  const { failure, cpuSeconds } = await tested(program, code.replace(old, edited), LIMIT);
-  return hasLines(failure) ? cpuSeconds : Infinity;
+  const { failure, seconds } = await tested(program, code.replace(old, edited), LIMIT);
+  return hasLines(failure) ? seconds : Infinity;
 }
 
 /** @param {Command} program @returns {Promise<import('./index.mjs').Row[]>} */
@@ -67,7 +67,7 @@ export async function stallRows(program) {
   const correct = [];
   for (const file of readdirSync(STALLS).filter((name) => name.endsWith('.js'))) {
     const report = await tested(program, read(file), CORRECT_LIMIT);
-    say(`${file}: ${report.outcome} (${report.cpuSeconds.toFixed(1)} s)`);
+    say(`${file}: ${report.outcome} (${report.seconds.toFixed(1)} s)`);
     correct.push(report);
   }
   const blamed = correct.filter(({ outcome }) => outcome !== 'held').length;
@@ -79,10 +79,10 @@ export async function stallRows(program) {
       holds: shown >= SHOWN_SHARE_MIN * mutants.length,
     },
     {
-      what: 'CPU time to show a stall without faults, at most',
+      what: 'time to show a stall without faults, at most',
       measured: `${slowest.toFixed(2)} s`,
-      budget: `${CPU_SECONDS_MAX} s`,
-      holds: slowest <= CPU_SECONDS_MAX,
+      budget: `${SECONDS_MAX} s`,
+      holds: slowest <= SECONDS_MAX,
     },
     {
       what: 'correct protocols that do not pass',
