@@ -1,8 +1,8 @@
 // The plug-ins' part of `npm run bench`: Paxos in the page, its search, and an edit in the editor. Each figure is the
 // CPU time of the page's thread, so the nodes and the search run there and not in workers.
 //
-// As medians of three runs, Paxos takes 8,200 new steps a second, and 1,000 frames are replayed and drawn 0.6 s after
-// an edit. Before that, the editor waits 0.3 s for more typing.
+// As medians of three runs, Paxos takes 3,700 new steps a second on a 2.6 GHz Xeon, and 1,000 frames are replayed and
+// drawn 0.7 s after an edit. Before that, the editor waits 0.3 s for more typing.
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
