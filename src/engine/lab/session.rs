@@ -166,7 +166,10 @@ impl<P: Presentation> Session<P> {
     /// The line is invalid or the action is impossible. Nothing is queued then.
     pub fn enqueue(&mut self, line: &str, at_ms: Option<u64>) -> Result<(), Diagnostic> {
         let world = self.timeline.world();
-        let action = self.scenario.read_line(world, line)?;
+        // An error refers to the line as it was entered. The action is that of the line in the script.
+        self.scenario.read_line(world, line)?;
+        let words = with_units(world, line.trim());
+        let action = self.scenario.read_line(world, &words)?;
         let progress = &self.progress[self.timeline.position().branch];
         let coming = progress.plan.clone().next(&self.scenario, &self.timeline);
         let next_ms = coming.ok().and_then(|next| next.at_ms()).unwrap_or(TIME_MS_MAX);
@@ -175,8 +178,7 @@ impl<P: Presentation> Session<P> {
         let at_ms = at_ms.unwrap_or(0).min(next_ms).min(TIME_MS_MAX).max(world.now_ms());
         world.check(&action).map_err(plain)?;
         let position = self.timeline.position();
-        let words = with_units(world, line.trim()).into();
-        self.pending_actions.push_back(PendingAction { position, at_ms, action, words });
+        self.pending_actions.push_back(PendingAction { position, at_ms, action, words: words.into() });
         Ok(())
     }
 

@@ -233,6 +233,7 @@ fn a_sliced_replay_equals_an_unsliced_one_despite_seeks() {
 
 #[test]
 fn a_time_that_was_entered_without_a_unit_has_one_in_the_script() {
+    const SHORT: &str = "protocol watercraft\nnodes b c d\nseed 7\nrun 2s\n";
     for (entered, written) in [
         ("param step=4096 at b", "param step=4096ms at b"),
         ("network latency=30 loss=0% jitter=5", "network latency=30ms loss=0% jitter=5ms"),
@@ -240,11 +241,14 @@ fn a_time_that_was_entered_without_a_unit_has_one_in_the_script() {
         ("chaos seed=3 drop=1 every=700 by=30 for 900", "chaos seed=3 drop=1 every=700ms by=30ms for 900ms"),
         ("send höhe 20 at b", "send höhe 20 at b"),
     ] {
-        let mut lab = here("protocol watercraft\nnodes b c d\nseed 7\nrun 2s\n");
+        let mut lab = here(SHORT);
         Hosts::default().act(&mut *lab, entered);
         let script = lab.script();
         assert!(script.lines().any(|line| line.ends_with(written)), "{script}");
         assert_eq!(crate::scenario::read_checked(&registry(), &script, None).err(), None, "{script}");
+        let mut spelled = here(SHORT);
+        Hosts::default().act(&mut *spelled, written);
+        assert_eq!(frames(&mut *lab), frames(&mut *spelled), "{entered}");
     }
 }
 

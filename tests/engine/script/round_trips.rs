@@ -37,10 +37,10 @@ proptest! {
             // Actions that are impossible here are covered by another test.
             let mut actions = actions(world, &picks, 7);
             actions.retain(|action| world.check(action).is_ok());
-            let line = write_action(world, which.get(&actions));
+            let line = with_units(world, &write_action(world, which.get(&actions)));
             let action = scenario.read_line(world, &line).unwrap();
-            let (now_ms, line) = (world.now_ms(), Line::by_hand(with_units(world, &line)));
-            if timeline.push(now_ms, action, Some(line)).is_ok() {
+            let now_ms = world.now_ms();
+            if timeline.push(now_ms, action, Some(Line::by_hand(line.as_str()))).is_ok() {
                 run_on(&scenario, &mut timeline, 150);
             }
         }
