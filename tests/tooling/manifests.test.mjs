@@ -49,7 +49,9 @@ test('after wasm-pack and a build, npm packs the lab without wasm-pack’s files
     const own = ['element.js', 'types/shapes.d.ts'];
     const module = ['consensus_lab.js', 'consensus_lab.d.ts', 'consensus_lab_bg.wasm', 'consensus_lab_bg.wasm.d.ts'];
     mkdirSync(path.join(folder, 'types'), { recursive: true });
-    for (const name of [...own, ...module, 'package.json', 'README.md', '.gitignore']) {
+    // A benchmark leaves such copies beside the files that it serves.
+    const compressed = own.flatMap((name) => [`${name}.br`, `${name}.gz`]);
+    for (const name of [...own, ...compressed, ...module, 'package.json', 'README.md', '.gitignore']) {
       writeFileSync(path.join(folder, name), '*');
     }
     writeManifest(folder);
