@@ -2,8 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { serve } from '../serve.mjs';
-import { launch } from '../test/browsers.mjs';
+import { BLANK, inChromium } from './page.mjs';
 import { load, runtime } from './runtime.mjs';
 
 const ID = 'list';
@@ -69,17 +68,6 @@ async function recordTabs(open) {
 /** @param {string} folder - of the release; gets `group.json` */
 export async function writeGroup(folder) {
   const peers = await recordPeers();
-  const site = await serve();
-  const browser = await launch('chromium');
-  try {
-    const tabs = await recordTabs(async () => {
-      const page = await browser.newPage();
-      await page.goto(`${site.url}/tests/data/pages/blank.html`);
-      return page;
-    });
-    writeFileSync(path.join(folder, 'group.json'), `${JSON.stringify({ peers, tabs })}\n`);
-  } finally {
-    await browser.close();
-    await site.close();
-  }
+  const tabs = await inChromium((open) => recordTabs(() => open(BLANK)));
+  writeFileSync(path.join(folder, 'group.json'), `${JSON.stringify({ peers, tabs })}\n`);
 }

@@ -1,15 +1,19 @@
-// The links and saved runs of every release, in the real page.
+// The links, saved runs, drafts and lesson progress of every release, in the real page.
 //
 // Needs: page, raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, itchain-sockets, trace, checker
 // Needs: plugin, plugin-tools, step-watercraft
 
 import assert from 'node:assert/strict';
+import { tablesOf } from '../../../xtask/release/frames.mjs';
 import { joinInTab } from '../../../xtask/release/group.mjs';
+import { progressShown } from '../../../xtask/release/progress.mjs';
 import { releases as fixtures } from '../../../xtask/release/releases.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { assertShows, releases, shownBy } from '../../support/stored-runs.mjs';
-import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { continueStored, drop, early, textsOf, until, untilHead } from '../../support/browser/lab.mjs';
+import { openRunList } from '../../support/browser/drafts.mjs';
+import { LIVE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, continueStored, drop, early, textsOf, until, untilHead } from '../../support/browser/lab.mjs';
+import { slidesOf } from '../../support/browser/slides.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** The unit tests open all of them, without a browser. */
@@ -54,6 +58,21 @@ async function chooseRun(page, entry) {
   await page.waitForSelector('#scenarios:not([aria-busy])');
   await page.locator('[data-section="runs"]').click();
   await page.locator(`#scenarios ${entry}`).click();
+}
+
+/** Opens a blank page in a profile that has what a release left in the browser. */
+async function openWithStorage(open, { runs = {}, localStorage: settings }) {
+  const page = await open('/tests/data/pages/blank.html', NOTING);
+  await page.evaluate(
+    async (entries, items) => {
+      const { put } = await import('/tests/support/browser/run-database.js');
+      await put(entries);
+      Object.assign(localStorage, items);
+    },
+    runs,
+    settings,
+  );
+  return page;
 }
 
 /** These builds have no format that 2f2802f5 lacks. */
@@ -119,13 +138,8 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
   eachBrowser(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
     const { shows, ...stored } = release.json('store.json');
     const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
-    if (['b119abb5', '7db0c379', 'a918ec81'].includes(release.name)) last.notices = [SKIPPED_LINES];
-    const page = await open('/tests/data/pages/blank.html', NOTING);
-    await page.evaluate(async ({ runs, localStorage: settings }) => {
-      const { put } = await import('/tests/support/browser/run-database.js');
-      await put(runs);
-      Object.assign(localStorage, settings);
-    }, stored);
+    if (['b119abb5', '7db0c379', 'a918ec81', '0.3.0'].includes(release.name)) last.notices = [SKIPPED_LINES];
+    const page = await openWithStorage(open, stored);
     await page.goto(url + PAGE);
     await continueStored(page);
     await assertOpens(page, last);
@@ -143,6 +157,51 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
       for (const side of [link.comparison.a, link.comparison.b])
         assert.ok(shown.includes(link.shows.branches[side].name), shown);
     });
+  });
+}
+
+for (const release of fixtures().filter((one) => one.has('drafts.json'))) {
+  eachBrowser(`the drafts of ${release.name} are listed, and open in their editors`, async ({ open, url }) => {
+    const { drafts, ...stored } = release.json('drafts.json');
+    const page = await openWithStorage(open, stored);
+    await page.goto(url + LIVE);
+    for (const { kind, name, text, from } of drafts) {
+      await openRunList(page);
+      await page.locator(`#scenarios [data-id^="draft "][data-words*="${name}"]`).click();
+      const field = kind === 'protocol' ? '#plugin-source' : '#script';
+      await poll(() => page.$eval(field, ({ value }) => value)).equal(text);
+      if (kind !== 'protocol') continue;
+      const running = () => ask(page, ({ lab }) => [lab.setup.core.js, lab.setup.core.from ?? null]);
+      await poll(running).deepEqual([text, from ?? null]);
+    }
+  });
+}
+
+for (const release of fixtures().filter((one) => one.has('progress.json'))) {
+  eachBrowser(`a reader goes on with the lesson progress of ${release.name}`, async ({ open, url }) => {
+    const { contents, answered, attempt, ...stored } = release.json('progress.json');
+    const page = await openWithStorage(open, stored);
+    await page.goto(`${url}${PAGE}course.html`);
+    await poll(() => page.evaluate(progressShown)).deepEqual(contents);
+
+    await page.goto(url + PAGE);
+    await continueStored(page);
+    await assertOpens(page, { name: `${release.name}/attempt`, shows: attempt, notices: [] });
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.goal'));
+
+    await page.evaluate((address) => void location.assign(address), answered.address);
+    await poll(async () => (await slidesOf(page))?.verdict).match(new RegExp(RegExp.escape(answered.label)));
+  });
+}
+
+for (const release of fixtures().filter((one) => one.has('frames.json'))) {
+  eachBrowser(`the links of ${release.name} to a program’s frames show the same tables`, async ({ open }) => {
+    const page = await open('/tests/data/pages/blank.html', NOTING);
+    for (const { name, fragment, shows, tables } of release.json('frames.json')) {
+      await page.evaluate((address) => void location.assign(address), PAGE + fragment);
+      await assertOpens(page, { name: `${release.name}/${name}`, shows, notices: [] });
+      await poll(() => ask(page, tablesOf)).deepEqual(tables);
+    }
   });
 }
 
