@@ -27,6 +27,12 @@ const WITHOUT_STATUS =
 const SKIPPED_LINES =
   'Skipped: Line 14: No timer of s1 is running, so there is no “no_leader”. Skipped: Line 19: crash s1: s1 is not running.';
 
+/** 0.3.0 kept the fingerprint of an earlier frame when `addFrames` added a column, so this link has a wrong one. */
+const STALE_FINGERPRINT = { '0.3.0/added-without-times': ['This run differs from the linked one from step 1 on.'] };
+
+/** Ends a notice about a run that another version has stored. */
+const VERSIONS = / It was made with version \S+; this is version \S+$/;
+
 /** These tables keep their steps, and their author is told of the words that found them only by their letters. */
 const LOOSE_WORDS = {
   'loose-when': ['leader becomes', 'a commit'],
@@ -48,7 +54,9 @@ async function assertOpens(page, fixture) {
   assertShows(await page.evaluate(`(${shownBy})(window.before = document.querySelector('#lab').lab)`), fixture);
   const notices = /\/trace(-itf)?$/.test(fixture.name) ? [WITHOUT_STATUS] : fixture.notices;
   const shown = await page.evaluate(() => window.noticesAtOpening);
-  const abridged = shown.flatMap((notice) => notice.match(/(?<=“)[^“”]+(?=” is not a phrase)/g) ?? [notice]);
+  const abridged = shown.flatMap(
+    (notice) => notice.match(/(?<=“)[^“”]+(?=” is not a phrase)/g) ?? [notice.replace(VERSIONS, '')],
+  );
   assert.deepEqual(abridged, LOOSE_WORDS[fixture.name.split('/').at(-1)] ?? notices, fixture.name);
 }
 
@@ -199,7 +207,8 @@ for (const release of fixtures().filter((one) => one.has('frames.json'))) {
     const page = await open('/tests/data/pages/blank.html', NOTING);
     for (const { name, fragment, shows, tables } of release.json('frames.json')) {
       await page.evaluate((address) => void location.assign(address), PAGE + fragment);
-      await assertOpens(page, { name: `${release.name}/${name}`, shows, notices: [] });
+      const id = `${release.name}/${name}`;
+      await assertOpens(page, { name: id, shows, notices: STALE_FINGERPRINT[id] ?? [] });
       await poll(() => ask(page, tablesOf)).deepEqual(tables);
     }
   });
