@@ -1,8 +1,8 @@
 //! Ordered maps and sets, and a stable sort, optimized for code size.
 //!
-//! They replace those of `std` because each instantiation of `BTreeMap` or of a sort adds about 8 kB of WebAssembly.
-//! Raft's module measured 664 kB (259 kB compressed) with `std` and 520 kB (215 kB) with these. A map is a list of
-//! short sorted chunks, so an update moves only a few entries, however large the map is.
+//! They replace those of `std` because each instantiation of `BTreeMap` or of a sort adds several kilobytes of
+//! WebAssembly, and the lab has dozens. A map is a list of short sorted chunks, so an update moves only a few entries,
+//! however large the map is.
 
 #[cfg(not(target_family = "wasm"))]
 mod chunks;
@@ -477,12 +477,6 @@ pub fn sort_by_key<T, K: Ord>(list: &mut Vec<T>, key: impl Fn(&T) -> K) {
     }
 }
 
-/// As [`str::rsplit_once`], whose search for a text would add a kilobyte to each download. The separator is not empty.
-pub fn split_at_last<'t>(text: &'t str, separator: &str) -> Option<(&'t str, &'t str)> {
-    let at = text.as_bytes().windows(separator.len()).rposition(|bytes| bytes == separator.as_bytes())?;
-    Some((&text[..at], &text[at + separator.len()..]))
-}
-
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeMap;
@@ -543,12 +537,5 @@ mod tests {
         assert_eq!(map.remove(&1), None);
         map.insert(2, 'b');
         assert_eq!(map.iter().collect::<Vec<_>>(), [(&2, &'b')]);
-    }
-
-    #[test]
-    fn a_text_splits_at_its_last_separator_as_in_std() {
-        for text in ["", " as ", "a as as b", "é as ü as", "no separator"] {
-            assert_eq!(split_at_last(text, " as "), text.rsplit_once(" as "));
-        }
     }
 }

@@ -33,9 +33,6 @@ pub trait Searcher {
     /// Makes about `moves_max` random moves, and returns the total so far.
     fn walk(&mut self, moves_max: u64) -> u64;
 
-    /// Has no effect.
-    fn expect_walks(&mut self, _moves_max: u64) {}
-
     /// The requests that clients send, in this order.
     fn requests(&self) -> &[String];
 

@@ -12,7 +12,6 @@ use super::parsed_action::TIME_MS_MAX;
 use super::plan::{At, PlannedAction, Scenario};
 use super::stored::{restore_action, rules_after_recording};
 use super::vocabulary::Vocabulary;
-use crate::collections::split_at_last;
 use crate::model::Presentation;
 use crate::network::Cause;
 use crate::node::{Connection, Roster};
@@ -200,7 +199,7 @@ fn resolve<P: Presentation>(world: &World<P>, line: &str, is_request: bool) -> O
     let recording = &world.following()?.recording;
     let members = world.recorded_names();
     if is_request {
-        let (text, name) = split_at_last(line, " at ")?;
+        let (text, name) = line.rsplit_once(" at ")?;
         let request = match text.strip_prefix('%') {
             _ if !recording.has_real_time_steps() => {
                 P::read_request(world.rules(), &Vec::from_iter(text.split_whitespace()), members)

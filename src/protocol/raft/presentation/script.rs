@@ -2,8 +2,6 @@
 
 use std::sync::Arc;
 
-use consensus_lab_api::collections::split_at_last;
-
 use crate::node::{NodeId, Roster};
 
 use crate::clients::limits::{Limits, check};
@@ -43,7 +41,7 @@ pub fn read_text(text: &str, roster: &Roster) -> Result<Request, String> {
 
 fn words_of_write(rest: &str) -> Vec<&str> {
     let is_session = |word: &str| !word.contains(char::is_whitespace) && parse_session(word).is_ok();
-    match split_at_last(rest, " as ") {
+    match rest.rsplit_once(" as ") {
         Some((command, session)) if is_session(session) => vec!["write", command, "as", session],
         _ if rest.is_empty() => vec!["write"],
         _ => vec!["write", rest],
