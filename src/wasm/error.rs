@@ -13,6 +13,12 @@ pub fn diagnostic(error: &Diagnostic) -> JsValue {
     with_fields(error, &[("kind", "input".into())])
 }
 
+/// An error of the kind `input`, for a request that cannot be deserialized.
+pub fn invalid_request(error: serde_wasm_bindgen::Error) -> JsValue {
+    let text = error.to_string();
+    diagnostic(&Diagnostic::plain(format!("Invalid request: {}.", text.trim_start_matches("Error: "))))
+}
+
 /// An error of the kind `action`.
 pub fn action_error(error: &Diagnostic) -> JsValue {
     with_fields(error, &[("kind", "action".into())])

@@ -1,5 +1,5 @@
 //! The exports of a core: the class `Core`, which is one run, and the functions on scripts. The requests that the methods
-//! take are described in `www/lab/engine/core-requests.js`.
+//! take are defined in `src/engine/lab/core_requests.rs`.
 //!
 //! Bad input throws an object with the fields of `Diagnostic` and a `kind`, and changes nothing. A thrown `Error` means
 //! that the core has panicked or is out of memory.
@@ -107,9 +107,14 @@ macro_rules! export_core {
 
         /// A script after each `ScriptEdit` in turn. It is not validated.
         #[wasm_bindgen(js_name = editScript, wasm_bindgen = $crate::support::wasm_bindgen)]
-        pub fn edit_script(script: &str, edits: Vec<JsValue>) -> String {
-            let edits = edits.into_iter().filter_map(script_edit).filter(|_| const { $reads_scripts });
-            edits.fold(script.to_owned(), |script, edit| scenario::edit_script(&script, &edit))
+        pub fn edit_script(script: &str, edits: Vec<JsValue>) -> Result<String, JsValue> {
+            let mut script = script.to_owned();
+            if const { $reads_scripts } {
+                for edit in edits {
+                    script = scenario::edit_script(&script, &read_request(edit)?);
+                }
+            }
+            Ok(script)
         }
 
         #[wasm_bindgen(js_class = Core, wasm_bindgen = $crate::support::wasm_bindgen)]
@@ -143,12 +148,12 @@ macro_rules! export_core {
             }
 
             /// The `NewTables` that follow those of a `TablesRequest`.
-            pub fn tables(&mut self, request: JsValue) -> JsValue {
+            pub fn tables(&mut self, request: JsValue) -> Result<JsValue, JsValue> {
                 self.0.tables(request)
             }
 
             /// The finished card for a `CardRequest`.
-            pub fn card(&mut self, request: JsValue) -> JsValue {
+            pub fn card(&mut self, request: JsValue) -> Result<JsValue, JsValue> {
                 self.0.card(request)
             }
 
@@ -158,7 +163,7 @@ macro_rules! export_core {
             }
 
             /// The frame at a `Place` of the current branch, if there is one.
-            pub fn locate(&self, place: JsValue) -> Option<f64> {
+            pub fn locate(&self, place: JsValue) -> Result<Option<f64>, JsValue> {
                 self.0.locate(place)
             }
 
@@ -181,7 +186,7 @@ macro_rules! export_core {
                 self.0.run(Limits { until_ms: whole(until_ms), events_max: position(events_max) }, slice_ms)
             }
 
-            /// Applies a `Change`, which takes no step.
+            /// Applies a `RunChange`, which takes no step.
             pub fn change(&mut self, change: JsValue) -> Result<(), JsValue> {
                 self.0.change(change)
             }
@@ -191,7 +196,7 @@ macro_rules! export_core {
                 self.0.commands()
             }
 
-            /// Starts a `Job`, which plays whole branches.
+            /// Starts a `JobRequest`, which plays whole branches.
             pub fn begin(&mut self, job: JsValue) -> Result<(), JsValue> {
                 self.0.begin(job)
             }

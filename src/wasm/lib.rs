@@ -11,9 +11,7 @@ mod checker;
 mod editor;
 mod error;
 mod exports;
-mod fields;
 pub mod figure;
-mod json;
 mod node;
 mod object;
 mod plugin;
@@ -34,7 +32,6 @@ pub mod support {
     pub use wasm_bindgen::{self, prelude::*};
     pub use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-    pub use crate::fields::script_edit;
     pub use crate::figure;
     pub use crate::object::*;
     pub use crate::run::Run;

@@ -5,21 +5,27 @@ use std::sync::Once;
 
 use consensus_lab_engine::lab::{Diagnostic, Explainer};
 use js_sys::{JSON, JsString, Object, Reflect};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
 use web_sys::console;
 
+use crate::error::invalid_request;
 pub use crate::error::{action_error, diagnostic, script_error};
-use crate::json::to_json;
 
-/// Serializes a value to a plain JavaScript object.
+/// Serializes a value to a plain JavaScript object. `None` and a number that is not finite become `null`.
+///
+/// It goes through JSON, so that a large card crosses the wasm boundary in one call and not in one for each field.
 pub fn shown<T: Serialize>(value: &T) -> JsValue {
-    parsed(to_json(value))
+    let json = serde_json::to_string(value).expect("the keys of all maps for the page are strings");
+    JSON::parse(&json).expect("serde_json writes valid JSON")
 }
 
-#[inline(never)]
-fn parsed(json: String) -> JsValue {
-    JSON::parse(&json).expect("the serializer writes valid JSON")
+/// Deserializes a request from JavaScript.
+///
+/// # Errors
+/// An error of the kind `input` if the value does not have the request's shape.
+pub fn read_request<'de, T: Deserialize<'de>>(value: JsValue) -> Result<T, JsValue> {
+    T::deserialize(serde_wasm_bindgen::Deserializer::from(value)).map_err(invalid_request)
 }
 
 /// Installs a hook that logs a panic to the console and throws it as an `Error` with its message. Otherwise the caller

@@ -3,7 +3,7 @@
 #![cfg(target_arch = "wasm32")]
 
 use consensus_lab::node::fingerprint_of;
-use consensus_lab::wasm::{Core, version};
+use consensus_lab::wasm::{Core, edit_script, version};
 use consensus_lab::wasm_node::NodeHost;
 use js_sys::Reflect;
 use wasm_bindgen::JsValue;
@@ -136,9 +136,29 @@ fn bad_input_throws_an_error_and_changes_nothing() {
     {
         assert!(core.view(request(view)).is_err(), "{view}");
     }
-    for nonsense in ["null", "7", "{}"] {
-        assert!(core.change(request(nonsense)).is_err() && core.begin(request(nonsense)).is_err(), "{nonsense}");
+}
+
+#[wasm_bindgen_test]
+fn a_malformed_request_throws_an_input_error() {
+    let mut core = played(SCRIPT);
+    let malformed = r#"{"of": "marks", "at": "time", "do": "notice", "kind": "strike", "frame": "x", "last": "x"}"#;
+    for json in ["null", "7", r#""text""#, malformed] {
+        let errors = [
+            core.view(request(json)).err(),
+            core.locate(request(json)).err(),
+            core.change(request(json)).err(),
+            core.begin(request(json)).err(),
+            core.card(request(json)).err(),
+            core.tables(request(json)).err(),
+            core.work(json, None, false).err(),
+            edit_script(SCRIPT, vec![request(json)]).err(),
+        ];
+        for error in errors {
+            assert_eq!(word(&error.expect(json), "kind"), "input", "{json}");
+        }
     }
+    let error = core.view(request(r#"{"of": "marks"}"#)).expect_err("it lacks a field");
+    assert_eq!(word(&error, "message"), "Invalid request: missing field `from`.");
 }
 
 #[wasm_bindgen_test]
@@ -161,6 +181,7 @@ fn any_text_and_a_fraction_cross_the_boundary() {
     Reflect::set(&change, &"text".into(), &text.into()).expect("an object");
     core.change(change).expect("a notice is a change");
     assert_eq!(word(&core.status(), "notices.0"), text);
-    let seat = number(&core.card(request(r#"{"frame": 9}"#)), "ring.seats.1.x");
+    let card = core.card(request(r#"{"frame": 9}"#)).expect("the other fields have defaults");
+    let seat = number(&card, "ring.seats.1.x");
     assert!(seat.is_finite() && seat.fract() != 0.0, "{seat}");
 }

@@ -72,7 +72,7 @@ fn invalid_numbers_do_not_crash_the_core() {
             core.view(with_numbers("of", view)).expect("it can be shown");
         }
         for place in ["neighbour", "time"] {
-            assert!(core.locate(with_numbers("at", place)).is_some());
+            assert!(core.locate(with_numbers("at", place)).expect("any number is clamped").is_some());
         }
     }
     assert!(core.seek(0.0, Some(99.0)).is_err(), "there is no branch 99");

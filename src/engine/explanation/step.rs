@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use consensus_lab_api::inspector::SourceFile;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 pub use super::fields::Field;
 
@@ -170,7 +170,7 @@ pub struct ColumnRead {
 }
 
 /// The value of a node's field at a frame.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct FieldValue {
     /// The frame.

@@ -9,6 +9,7 @@ pub(crate) mod caption;
 pub mod card;
 mod claims;
 mod clients;
+pub mod core_requests;
 mod difference;
 mod drawings;
 pub mod frame;
@@ -89,7 +90,9 @@ pub mod swarm {
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// The unit of a step through the history.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "lowercase")]
 #[expect(missing_docs, reason = "the docs of each variant describe its fields")]
 pub enum Unit {
     /// Key frames only.

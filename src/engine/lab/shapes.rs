@@ -11,7 +11,7 @@ use super::checker::{
     Alternative, AlternativeList, Bounds, BranchPoint, Counterexample, Ending, FactRow, FrameTime, Injection,
     KnowledgeTable, Query, Report, Sampling, ScheduleLine, SearchStatus, StartState,
 };
-use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel, failure_step};
+use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel, core_requests, failure_step};
 use crate::check::{Coverage, Doubt};
 use crate::scenario::lesson::{self, Lesson, LessonRun, Prompt};
 use crate::scenario::provenance::{CountedSteps, Finding, TitleClause};
@@ -186,6 +186,22 @@ fn written() -> String {
         TitleClause,
         Finding,
         CountedSteps,
+        core_requests::Clamped,
+        core_requests::ViewRequest,
+        core_requests::Place,
+        core_requests::RunChange<'static>,
+        core_requests::JobRequest,
+        super::Unit,
+        super::card::CardRequest,
+        super::card::CardKind,
+        super::card::Counterpart,
+        super::card::ColumnRequest,
+        super::card::ReadColumn,
+        super::card::TablesRequest,
+        super::saved::SavedRun,
+        super::saved::SavedAction,
+        super::saved::SavedBranch,
+        crate::scenario::Edit,
     ];
     head + &shapes + &fault_nouns()
 }

@@ -4,26 +4,24 @@ use super::syntax::{ScriptLine, lines_of};
 use super::tables::is_table_line;
 
 /// A change of a script.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, serde::Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "ScriptEdit"))]
+#[serde(tag = "do", rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "the docs of each variant describe its fields")]
 pub enum Edit {
     /// Replaces the line with this keyword, or adds one after the `protocol` line.
-    Line {
-        /// Its first word.
-        keyword: String,
-        /// The rest of it.
-        argument: String,
-    },
+    Line { keyword: String, argument: String },
     /// Removes the lines with these keywords. `table` stands for all lines of a table.
-    Without(Vec<String>),
+    Without { keywords: Vec<String> },
     /// Sets the transport, or with an empty word the default one. The tables describe one run, so they go if it changes.
-    Transport(String),
+    Transport { word: String },
     /// Replaces the leading comment.
-    Comment(String),
+    Comment { text: String },
     /// Switches these rules off. The tables stay only if the script tells the story without just those.
-    RulesOff(Vec<String>),
+    RulesOff { ids: Vec<String> },
     /// The same, but only if it has that story. The verdict, which is about the working one, goes, and the lines keep
     /// their numbers.
-    BrokenStory(Vec<String>),
+    BrokenStory { ids: Vec<String> },
 }
 
 /// The script after an edit.
@@ -32,28 +30,28 @@ pub fn edit_script(script: &str, edit: &Edit) -> String {
     let args_of = |keyword: &str| lines.iter().find(|line| line.keyword == keyword).map(|line| &line.args[..]);
     match edit {
         Edit::Line { keyword, argument } => with_line(&lines, keyword, argument),
-        Edit::Without(keywords) => {
+        Edit::Without { keywords } => {
             let rest = without(&lines, &|keyword| keyword != "table" && keywords.iter().any(|it| it == keyword));
             if keywords.iter().any(|it| it == "table") { without_tables(&rest) } else { rest }
         }
-        Edit::Transport(word) => {
+        Edit::Transport { word } => {
             let own = args_of("transport").and_then(<[String]>::first).map_or("direct", String::as_str);
             let is_same = own == if word.is_empty() { "direct" } else { word };
             let kept = if is_same { lines } else { lines_of(&without_tables(script)) };
             if word.is_empty() { without(&kept, &|it| it == "transport") } else { with_line(&kept, "transport", word) }
         }
-        Edit::Comment(text) => {
+        Edit::Comment { text } => {
             let rest = lines.iter().skip_while(|line| line.text.starts_with('#'));
             rest.fold(format!("# {text}"), |script, line| script + "\n" + &line.text)
         }
-        Edit::RulesOff(ids) => {
+        Edit::RulesOff { ids } => {
             let mut words = args_of("rules").map_or_else(|| vec!["default".to_owned()], <[String]>::to_vec);
             words.retain(|word| word.strip_prefix('+').is_none_or(|own| ids.iter().all(|id| id != own)));
             words.extend(ids.iter().map(|id| format!("-{id}")));
             let kept = if has_story(&lines, ids) { lines } else { lines_of(&without_tables(script)) };
             with_line(&kept, "rules", &words.join(" "))
         }
-        Edit::BrokenStory(ids) if has_story(&lines, ids) => {
+        Edit::BrokenStory { ids } if has_story(&lines, ids) => {
             let unjudged = |line: &ScriptLine| match (line.keyword.as_str(), line.args.first().map(String::as_str)) {
                 ("verdict", _) => String::new(),
                 ("expect", Some("broken")) => line.text.replacen("broken", "", 1),
@@ -61,9 +59,9 @@ pub fn edit_script(script: &str, edit: &Edit) -> String {
             };
             let rules = if args_of("rules").is_some() { "" } else { "\nrules default\n" };
             let script = Vec::from_iter(lines.iter().map(unjudged)).join("\n") + rules;
-            edit_script(&script, &Edit::RulesOff(ids.clone()))
+            edit_script(&script, &Edit::RulesOff { ids: ids.clone() })
         }
-        Edit::BrokenStory(_) => script.to_owned(),
+        Edit::BrokenStory { .. } => script.to_owned(),
     }
 }
 
@@ -110,7 +108,7 @@ mod tests {
 
     #[test]
     fn a_transport_follows_the_protocol_and_takes_the_tables_of_another_run_away() {
-        let over = |script: &str, word: &str| edit_script(script, &Edit::Transport(word.to_owned()));
+        let over = |script: &str, word: &str| edit_script(script, &Edit::Transport { word: word.to_owned() });
         assert_eq!(
             over("# why\nprotocol raft\nnodes b\n", "sockets"),
             "# why\nprotocol raft\ntransport  sockets\nnodes b\n"
@@ -125,13 +123,13 @@ mod tests {
 
     #[test]
     fn only_the_rules_of_a_broken_story_keep_the_tables() {
-        let broken = edit_script(STORY, &Edit::BrokenStory(ids("persist")));
+        let broken = edit_script(STORY, &Edit::BrokenStory { ids: ids("persist") });
         assert_eq!(
             broken,
             "# Why.\nprotocol raft\nrules      default -persist\n\ntable One\nwithout persist\ntable Two\n"
         );
-        assert_eq!(edit_script(STORY, &Edit::BrokenStory(ids("persist pre_vote"))), STORY);
-        let other = edit_script(STORY, &Edit::RulesOff(ids("pre_vote")));
+        assert_eq!(edit_script(STORY, &Edit::BrokenStory { ids: ids("persist pre_vote") }), STORY);
+        let other = edit_script(STORY, &Edit::RulesOff { ids: ids("pre_vote") });
         assert_eq!(other, "# Why.\nprotocol raft\nrules      default +persist -pre_vote\nverdict holds\n");
     }
 }

@@ -3,48 +3,50 @@
 
 use std::task::Poll;
 
-use consensus_lab_engine::lab::saved::{Replay, ReplayStep};
+use consensus_lab_engine::lab::core_requests::{JobKind, JobRequest};
+use consensus_lab_engine::lab::saved::{Replay, ReplayStep, SavedAction};
 use consensus_lab_engine::lab::{Found, Job};
 use wasm_bindgen::prelude::*;
 
-use super::{Run, refusal, unknown};
-use crate::fields::{Fields, saved_run};
-use crate::object::{composed, now_ms, set_field, shown};
+use super::{Run, refusal};
+use crate::object::{composed, now_ms, read_request, set_field, shown};
 
 #[expect(missing_docs, clippy::missing_errors_doc, reason = "as in `Core`")]
 impl Run {
     pub fn begin(&mut self, job: JsValue) -> Result<(), JsValue> {
-        let given = Fields(job);
-        let index = |name: &str| given.index(name).unwrap_or(0);
-        let job = match given.text("kind").as_str() {
-            "strike" => Job::ReplayWithout { frame: index("frame") },
-            "compare" => Job::Compare { one: index("one"), other: index("other") },
-            "chain" => Job::Chain,
-            "clients" => Job::Clients,
-            "search" => Job::Search { words: composed(&given.text("words")) },
-            "restore" => {
-                self.replay = Some(Replay::new(saved_run(given.get("saved"))));
+        let job = match read_request(job)? {
+            JobRequest::Strike { frame } => Job::ReplayWithout { frame: frame.0 },
+            JobRequest::Compare { one, other } => Job::Compare { one: one.0, other: other.0 },
+            JobRequest::Chain => Job::Chain,
+            JobRequest::Clients => Job::Clients,
+            JobRequest::Search { words } => Job::Search { words: composed(&words) },
+            JobRequest::Restore { mut saved } => {
+                for action in &mut saved.actions {
+                    if let SavedAction::Act { line, .. } = action {
+                        *line = composed(line);
+                    }
+                }
+                self.replay = Some(Replay::new(saved));
                 return Ok(());
             }
-            "written-tables" => {
+            JobRequest::WrittenTables => {
                 self.table_search = Some(self.lab.search_tables());
                 return Ok(());
             }
-            "explain" => {
-                self.explainer = self.lab.explainer(index("frame"));
+            JobRequest::Explain { frame } => {
+                self.explainer = self.lab.explainer(frame.map_or(0, usize::from));
                 return Ok(());
             }
-            other => return Err(unknown("job", other)),
         };
         self.lab.begin(job).map_err(refusal)
     }
 
     pub fn work(&mut self, kind: &str, slice_ms: Option<f64>, is_stopped: bool) -> Result<JsValue, JsValue> {
         let long_ms = slice_ms.unwrap_or(f64::INFINITY);
-        match kind {
-            "restore" => self.restore(long_ms, is_stopped),
-            "written-tables" => self.find_tables(slice_ms),
-            "explain" => Ok(self.explain.map_or(JsValue::NULL, |explain| explain(&mut self.explainer, long_ms))),
+        match read_request(kind.into())? {
+            JobKind::Restore => self.restore(long_ms, is_stopped),
+            JobKind::WrittenTables => self.find_tables(slice_ms),
+            JobKind::Explain => Ok(self.explain.map_or(JsValue::NULL, |explain| explain(&mut self.explainer, long_ms))),
             _ if is_stopped => {
                 self.lab.give_up();
                 Ok(JsValue::NULL)

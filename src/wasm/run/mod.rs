@@ -4,6 +4,7 @@ mod jobs;
 mod views;
 
 use consensus_lab_engine::lab::card::CardBuilder;
+use consensus_lab_engine::lab::core_requests::RunChange;
 use consensus_lab_engine::lab::saved::{Replay, Trails};
 use consensus_lab_engine::lab::slice::Slice;
 use consensus_lab_engine::lab::{Diagnostic, Explainer, Lab, Limits, Progress, TableSearch, WorkerCommand};
@@ -11,8 +12,7 @@ use consensus_lab_engine::scenario::provenance::CountedSteps;
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::prelude::*;
 
-use crate::fields::{Fields, card_request, tables_request};
-use crate::object::{action_error, composed, diagnostic, now_ms, object, set_field, shown};
+use crate::object::{action_error, composed, diagnostic, now_ms, object, read_request, set_field, shown};
 
 /// Works on an explanation for so many milliseconds. A module without it does not link the code of the chains.
 type Explain = fn(&mut Option<Explainer>, f64) -> JsValue;
@@ -67,12 +67,12 @@ impl Run {
         shown(&self.lab.status())
     }
 
-    pub fn tables(&mut self, request: JsValue) -> JsValue {
-        shown(&self.cards.tables(self.lab.as_mut(), &tables_request(request)))
+    pub fn tables(&mut self, request: JsValue) -> Result<JsValue, JsValue> {
+        Ok(shown(&self.cards.tables(self.lab.as_mut(), &read_request(request)?)))
     }
 
-    pub fn card(&mut self, request: JsValue) -> JsValue {
-        shown(&self.cards.card(self.lab.as_mut(), &card_request(request)))
+    pub fn card(&mut self, request: JsValue) -> Result<JsValue, JsValue> {
+        Ok(shown(&self.cards.card(self.lab.as_mut(), &read_request(request)?)))
     }
 
     pub fn seek(&mut self, frame: usize, branch: Option<usize>) -> Result<(), JsValue> {
@@ -108,33 +108,27 @@ impl Run {
     }
 
     pub fn change(&mut self, change: JsValue) -> Result<(), JsValue> {
-        let given = Fields(change);
-        let (lab, text) = (self.lab.as_mut(), given.text("text"));
-        let node = || u16::try_from(given.index("node").unwrap_or(0)).unwrap_or(u16::MAX);
-        match given.text("do").as_str() {
-            "compute" => {
+        let lab = self.lab.as_mut();
+        match read_request(change)? {
+            RunChange::Compute { text } => {
                 lab.compute(&Vec::from_iter(composed(&text).lines())).map_err(refusal)?;
                 self.cards.set_computed(&Vec::from_iter(text.lines()));
             }
-            "watch" => lab.watch(Some(&composed(&text))).map_err(refusal)?,
-            "unwatch" => lab.watch(None).map_err(refusal)?,
-            "rename" => lab.rename(given.index("branch").unwrap_or(0), &text).map_err(refusal)?,
-            "record" => lab.record(&text).map_err(refusal)?,
-            "add-frames" => {
+            RunChange::Watch { text } => lab.watch(Some(&composed(&text))).map_err(refusal)?,
+            RunChange::Unwatch => lab.watch(None).map_err(refusal)?,
+            RunChange::Rename { branch, text } => lab.rename(branch.0, &text).map_err(refusal)?,
+            RunChange::Record { text } => lab.record(&text).map_err(refusal)?,
+            RunChange::AddFrames { text } => {
                 lab.add_frames(&composed(&text)).map_err(refusal)?;
                 // They may have brought new columns.
                 self.cards = CardBuilder::new(lab);
             }
-            "notice" => lab.notice(&text),
-            "run-ahead" => lab.run_ahead(),
-            "spare-workers" => lab.spare_workers(),
-            "answer" => {
-                let bytes = given.get("bytes").dyn_ref().map(Uint8Array::to_vec).unwrap_or_default();
-                lab.answer(node(), given.number("ticket").unwrap_or(0.0) as u32, &bytes);
-            }
-            "fail" => lab.failed(node(), &text),
-            "rest" => lab.rest(),
-            other => return Err(unknown("change", other)),
+            RunChange::Notice { text } => lab.notice(&text),
+            RunChange::RunAhead => lab.run_ahead(),
+            RunChange::SpareWorkers => lab.spare_workers(),
+            RunChange::Answer { node, ticket, bytes } => lab.answer(node, ticket, &bytes),
+            RunChange::Fail { node, text } => lab.failed(node, &text),
+            RunChange::Rest => lab.rest(),
         }
         Ok(())
     }
@@ -179,8 +173,4 @@ impl Run {
 
 fn refusal(error: Diagnostic) -> JsValue {
     diagnostic(&error)
-}
-
-fn unknown(what: &str, name: &str) -> JsValue {
-    refusal(Diagnostic::plain(format!("There is no {what} “{name}”.")))
 }

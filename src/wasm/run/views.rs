@@ -1,14 +1,14 @@
 //! Reads a run: the data of the views beside the cards, and the frames of its moments.
 
-use consensus_lab_engine::lab::card::{ReplayedTable, replayed_tables};
+use consensus_lab_engine::lab::card::replayed_tables;
+use consensus_lab_engine::lab::core_requests::{Clamped, Place, ViewRequest};
 use consensus_lab_engine::lab::stored::view_fingerprints;
 use consensus_lab_engine::lab::{Explainer, Unit};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 
-use super::{Run, refusal, unknown};
-use crate::fields::Fields;
-use crate::object::{composed, now_ms, set_field, shown, whole};
+use super::{Run, refusal};
+use crate::object::{composed, now_ms, read_request, set_field, shown, whole};
 
 /// One object with the fields of two.
 #[derive(Serialize)]
@@ -35,74 +35,65 @@ impl Run {
     }
 
     pub fn view(&mut self, request: JsValue) -> Result<JsValue, JsValue> {
-        let given = Fields(request);
-        let index = |name: &str| given.index(name).unwrap_or(0);
-        let (frame, since, count) = (given.index("frame"), given.index("since"), index("count"));
         let lab = self.lab.as_mut();
-        let at = frame.unwrap_or_else(|| lab.neighbour(0, Unit::All));
-        Ok(match given.text("of").as_str() {
-            "caption" => shown(&lab.caption(since.unwrap_or(at.saturating_sub(1)), at)),
-            "health" => shown(&lab.health(at)),
-            "failure" => shown(&lab.explainer(at).as_ref().map(Explainer::summary_to_serialize)),
-            "columns" => shown(&self.cards.columns()),
-            "grid" => shown(&lab.grid(&given.text("id"), frame, since).map_err(refusal)?),
-            "sheet" => {
-                let node = given.index("node").map(|node| u16::try_from(node).unwrap_or(u16::MAX));
-                shown(&lab.sheet(&given.text("id"), node, frame, since).map_err(refusal)?)
+        let current = lab.neighbour(0, Unit::All);
+        let or_current = |frame: Option<Clamped>| frame.map_or(current, usize::from);
+        let index = |number: Option<Clamped>| number.map(usize::from);
+        Ok(match read_request(request)? {
+            ViewRequest::Caption { frame, since } => {
+                let frame = or_current(frame);
+                shown(&lab.caption(index(since).unwrap_or(frame.saturating_sub(1)), frame))
             }
-            "over-time" => shown(&lab.over_time(index("from"), count)),
-            "story" => shown(&lab.story(index("from"), count)),
-            "marks" => {
-                let labelled = lab.marks(index("from")).into_iter().zip(lab.mark_labels(index("from")));
+            ViewRequest::Health { frame } => shown(&lab.health(or_current(frame))),
+            ViewRequest::Failure { frame } => {
+                shown(&lab.explainer(or_current(frame)).as_ref().map(Explainer::summary_to_serialize))
+            }
+            ViewRequest::Diagrams { frame } => self.at(index(frame), &mut |run| shown(&run.lab.diagrams())),
+            ViewRequest::Columns => shown(&self.cards.columns()),
+            ViewRequest::Grid { id, frame, since } => {
+                shown(&lab.grid(&id, index(frame), index(since)).map_err(refusal)?)
+            }
+            ViewRequest::Sheet { id, node, frame, since } => {
+                let node = node.map(|node| u16::try_from(node.0).unwrap_or(u16::MAX));
+                shown(&lab.sheet(&id, node, index(frame), index(since)).map_err(refusal)?)
+            }
+            ViewRequest::OverTime { from, count } => shown(&lab.over_time(from.0, count.0)),
+            ViewRequest::Story { from, count } => shown(&lab.story(from.0, count.0)),
+            ViewRequest::Marks { from } => {
+                let labelled = lab.marks(from.0).into_iter().zip(lab.mark_labels(from.0));
                 shown(&Vec::from_iter(labelled.map(both)))
             }
-            "messages" => {
-                self.at(frame, &mut |run| shown(&Vec::from_iter(run.lab.styled_messages(count).into_iter().map(both))))
-            }
-            "diagrams" => self.at(frame, &mut |run| shown(&run.lab.diagrams())),
-            "choices" => shown(&lab.choices(count)),
-            "replayed-tables" => {
-                let table = |table: Fields| ReplayedTable {
-                    frame: table.index("frame").unwrap_or(0),
-                    since: table.index("since").unwrap_or(0),
-                    time_ms: table.number("timeMs").unwrap_or(0.0),
-                    columns: table.texts("columns"),
-                };
-                shown(&replayed_tables(lab, given.objects("tables").map(table).collect(), count))
-            }
-            "script" => lab.script().into(),
-            "fingerprint" => {
+            ViewRequest::Messages { count, frame } => self.at(index(frame), &mut |run| {
+                shown(&Vec::from_iter(run.lab.styled_messages(count.0).into_iter().map(both)))
+            }),
+            ViewRequest::Choices { count } => shown(&lab.choices(count.0)),
+            ViewRequest::ReplayedTables { tables, count } => shown(&replayed_tables(lab, tables, count.0)),
+            ViewRequest::Script => lab.script().into(),
+            ViewRequest::Fingerprint { branch, frame } => {
                 let columns = Vec::from_iter(lab.setup().columns.iter().map(|column| column.id));
-                let found = view_fingerprints(lab, index("branch"), &columns, &[at]).map_err(refusal)?;
-                format!("{:08x}", found[0]).into()
+                let found = view_fingerprints(lab, index(branch).unwrap_or(0), &columns, &[or_current(frame)]);
+                format!("{:08x}", found.map_err(refusal)?[0]).into()
             }
-            "trail" => {
-                let end_ms = now_ms() + given.number("sliceMs").unwrap_or(f64::INFINITY);
-                shown(&self.trails.of(lab, index("branch"), count, &|| now_ms() < end_ms).map_err(refusal)?)
+            ViewRequest::Trail { branch, count, slice_ms } => {
+                let end_ms = now_ms() + slice_ms.unwrap_or(f64::INFINITY);
+                shown(&self.trails.of(lab, branch.0, count.0, &|| now_ms() < end_ms).map_err(refusal)?)
             }
-            "taken" => (self.taken as f64).into(),
-            "is-recorded" => lab.is_recorded().into(),
-            "plan" => shown(&lab.real_time_plan().map_err(refusal)?),
-            "order" => {
-                let nth = given.number("nth").map(|nth| nth as u32);
-                shown(&lab.real_time_order(&composed(&given.text("line")), nth).map_err(refusal)?)
-            }
-            other => return Err(unknown("view", other)),
+            ViewRequest::Taken => (self.taken as f64).into(),
+            ViewRequest::IsRecorded => lab.is_recorded().into(),
+            ViewRequest::Plan => shown(&lab.real_time_plan().map_err(refusal)?),
+            ViewRequest::Order { line, nth } => shown(&lab.real_time_order(&composed(&line), nth).map_err(refusal)?),
         })
     }
 
-    pub fn locate(&self, place: JsValue) -> Option<f64> {
-        let given = Fields(place);
-        let unit = if given.text("unit") == "key" { Unit::Key } else { Unit::All };
-        let frame = match given.text("at").as_str() {
-            "neighbour" => self.lab.neighbour(given.number("by")? as i64, unit),
-            "time" => self.lab.frame_at(whole(given.number("timeMs")?), unit),
-            "opening" => self.lab.initial_frame(),
-            "failure" => self.lab.main_failure()?,
-            "start" => self.start_frame()?,
-            _ => return None,
+    pub fn locate(&self, place: JsValue) -> Result<Option<f64>, JsValue> {
+        let frame = match read_request(place)? {
+            Place::Neighbour { by, unit } => Some(self.lab.neighbour(by as i64, unit.unwrap_or(Unit::All))),
+            Place::Time { time_ms, unit } => Some(self.lab.frame_at(whole(time_ms), unit.unwrap_or(Unit::All))),
+            Place::Opening => Some(self.lab.initial_frame()),
+            Place::Start => self.start_frame(),
+            Place::Failure => self.lab.main_failure(),
         };
-        Some(frame as f64)
+        Ok(frame.map(|frame| frame as f64))
     }
 }
 

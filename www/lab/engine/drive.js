@@ -10,7 +10,15 @@ const WORK_MS = 8;
 /** A slice that reads frames is longer, because it ends by seeking back. */
 const READ_MS = 30;
 
-/** @typedef {import('./core-requests.js').Core} Core */
+/** @typedef {import('./shapes.js').JobRequest} JobRequest */
+/**
+ * The class `Core`, with the types of its requests. `Lab` in messages.js describes each result.
+ * @typedef {Omit<InstanceType<import('./cores.js').LoadedCore['glue']['Core']>, 'view' | 'locate' | 'change' | 'begin'> & {
+ *   view: (request: import('./shapes.js').ViewRequest) => any,
+ *   locate: (place: import('./shapes.js').Place) => number | undefined,
+ *   change: (change: import('./shapes.js').RunChange) => void,
+ *   begin: (job: JobRequest) => void}} Core
+ */
 
 /**
  * @typedef {object} Drive
@@ -148,12 +156,15 @@ export async function run(drive, { untilMs, eventsMax }, isWanted) {
 /**
  * Replays and verifies a saved run, waiting for nodes and yielding to the event loop as needed.
  * @param {Drive} drive
- * @param {import('./messages.js').SavedRun} saved
+ * @param {import('./messages.js').SavedRun} record
  * @param {import('./messages.js').Watcher} watcher
  * @returns {Promise<import('./shapes.js').Replayed>}
  */
-export async function restore(drive, saved, { onProgress, isCancelled }) {
+export async function restore(drive, record, { onProgress, isCancelled }) {
   const { core } = drive;
+  // The core would copy the other fields too, which hold the script and a plug-in's code.
+  const { actions, branches, branch, frame, columns, fingerprint, removed = [] } = record;
+  const saved = { actions, branches, branch, frame, columns, fingerprint, removed };
   guarded(() => core.begin({ kind: 'restore', saved }));
   while (!drive.isDisposed) {
     const found = guarded(() => core.work('restore', READ_MS, isCancelled()));
@@ -172,7 +183,7 @@ export async function restore(drive, saved, { onProgress, isCancelled }) {
  * Runs a job that replays whole branches, in time slices, yielding between them.
  * @template T
  * @param {Drive} drive
- * @param {import('./core-requests.js').Job} job
+ * @param {JobRequest} job
  * @param {() => boolean} [isWanted]
  * @returns {Promise<T | null>} null if the job was cancelled
  */

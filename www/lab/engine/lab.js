@@ -356,6 +356,11 @@ async function createBus(
   }
 }
 
+/** Omits the fields without a value, because the core gives a default only to a missing one. @param {object} [request] */
+function defined(request = {}) {
+  return Object.fromEntries(Object.entries(request).filter(([, value]) => value !== undefined && value !== null));
+}
+
 /**
  * The read-only methods of a lab.
  * @param {Drive} drive
@@ -368,9 +373,9 @@ function queries(drive) {
   return {
     status: () => statusOf(drive),
     frame: ({ since, frame } = {}) => core.frame(since, frame),
-    card: (request) => core.card(request),
+    card: (request) => guarded(() => core.card(defined({ ...request, columns: defined(request.columns) }))),
     tables: () => core.tables({}).frames,
-    newTables: (request) => core.tables(request),
+    newTables: (request) => guarded(() => core.tables(defined(request))),
     replayedTables: (tables, switches) => core.view({ of: 'replayed-tables', tables, count: switches }),
     caption: ({ since, frame } = {}) => core.view({ of: 'caption', since, frame }),
     health: (frame) => core.view({ of: 'health', frame }),

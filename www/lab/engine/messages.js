@@ -18,45 +18,12 @@
 /** @typedef {import('./shapes.js').ListedNode} ListedNode */
 /** @typedef {import('./shapes.js').ListedRow} ListedRow */
 /** @typedef {Partial<import('./shapes.js').SearchQuery>} SearchQuery */
-/**
- * What a card is wanted for. src/engine/lab/card/request.rs describes the fields.
- * @typedef {Optional<{kind: 'table' | 'live' | 'large', timeMs: number, startFrame: number, omitsPicture: boolean,
- *   aspect: number, isPlaying: boolean, narratedFrame: number, treeFrame: number, headline: string, text: string, instead: string,
- *   notes: string[], storyFrames: number[], messageIds: number[], isExplained: boolean, isFailure: boolean,
- *   reads: ReadColumn[], replacesMarks: boolean, counterpart: {branch: number, frame: number},
- *   columns: ColumnRequest}> & {since: number, frame: number}} CardRequest
- * @typedef {Optional<Record<'own' | 'shared' | 'fixed' | 'named' | 'turnedOn' | 'turnedOff' | 'preferred' | 'used' | 'nonzero',
- *   string[]> & {areUsual: boolean, isNarrow: boolean}>} ColumnRequest
- * @typedef {{id: string, violators: string[], title?: string | undefined, values?: {node: string, text: string}[]}} ReadColumn
- */
-/** @template T @typedef {{[K in keyof T]?: T[K] | undefined}} Optional */
-/**
- * How far a row of cards has come. src/engine/lab/card/series.rs describes the fields.
- * @typedef {Optional<{last: number, judged: number, isEnded: boolean, columns: string[]}>} TablesRequest
- */
-/**
- * A change of a script. src/engine/scenario/edit.rs describes each.
- * @typedef {{do: 'line', keyword: string, argument: string} | {do: 'without', keywords: string[]}
- *   | {do: 'transport', word: string} | {do: 'comment', text: string}
- *   | {do: 'rules-off' | 'broken-story' | 'fix', ids: string[]}} ScriptEdit
- */
-/**
- * What a replay needs of a link or a saved run. src/engine/lab/saved describes the fields.
- * @typedef {object} SavedRun
- * @property {Action[]} actions
- * @property {{frames: number, isDecided: boolean, trail?: import('./shapes.js').Trail | null}[]} branches
- * @property {number} branch
- * @property {number} frame
- * @property {string[] | null} columns
- * @property {string} fingerprint
- * @property {number[]} [removed]
- */
-/**
- * A user action, with the branch and frame at which it happened and the recorded length of the branch at that time.
- * @typedef {{do: 'act', branch: number, frame: number, frames: number, line: string, timeMs: number | null}
- *   | {do: 'strike', branch: number, frame: number, frames: number}
- *   | {do: 'rename', branch: number, name: string}} Action
- */
+/** @typedef {Partial<import('./shapes.js').CardRequest> & {since: number, frame: number}} CardRequest */
+/** @typedef {Partial<import('./shapes.js').ColumnRequest>} ColumnRequest */
+/** @typedef {Partial<import('./shapes.js').TablesRequest>} TablesRequest */
+/** @typedef {import('./shapes.js').ScriptEdit} ScriptEdit */
+/** @typedef {import('./shapes.js').SavedRun} SavedRun */
+/** @typedef {import('./shapes.js').SavedAction} Action */
 /**
  * Receives progress during a long replay, and can stop it.
  * @typedef {{onProgress: (frames: number, target: number) => void, isCancelled: () => boolean}} Watcher

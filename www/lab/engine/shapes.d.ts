@@ -3576,6 +3576,352 @@ export type CountedSteps = {
   line: number;
 };
 
+/**
+ * An index or a count. Any number is accepted: it is rounded down and clamped, and NaN is 0.
+ */
+export type Clamped = number;
+
+/**
+ * The data that `Core.view` returns. By default, `frame` is the current frame and `since` the one before it. `count`
+ * limits a list; it is also the number of frames of a trail, and of the switched rules of a replay.
+ */
+export type ViewRequest =
+  | { of: 'caption'; frame?: Clamped; since?: Clamped }
+  | { of: 'health'; frame?: Clamped }
+  | { of: 'failure'; frame?: Clamped }
+  | { of: 'diagrams'; frame?: Clamped }
+  | { of: 'columns' }
+  | { of: 'grid'; id: string; frame?: Clamped; since?: Clamped }
+  | { of: 'sheet'; id: string; node?: Clamped; frame?: Clamped; since?: Clamped }
+  | { of: 'over-time'; from: Clamped; count: Clamped }
+  | { of: 'story'; from: Clamped; count: Clamped }
+  | { of: 'marks'; from: Clamped }
+  | { of: 'messages'; count: Clamped; frame?: Clamped }
+  | { of: 'choices'; count: Clamped }
+  | { of: 'replayed-tables'; tables: Array<ReplayedTable>; count: Clamped }
+  | { of: 'script' }
+  | { of: 'fingerprint'; branch?: Clamped; frame?: Clamped }
+  | { of: 'trail'; branch: Clamped; count: Clamped; sliceMs?: number }
+  | { of: 'taken' }
+  | { of: 'is-recorded' }
+  | { of: 'plan' }
+  | { of: 'order'; line: string; nth?: number };
+
+/**
+ * The frame that `Core.locate` finds. `opening` is the frame to show first, `start` the last frame of a
+ * counterexample's start state, and `failure` the failure that the branch is about.
+ */
+export type Place =
+  | { at: 'neighbour'; by: number; unit?: Unit }
+  | { at: 'time'; timeMs: number; unit?: Unit }
+  | { at: 'opening' }
+  | { at: 'start' }
+  | { at: 'failure' };
+
+/**
+ * What `Core.change` applies, without taking a step. The text of `compute` has a condition on each line.
+ */
+export type RunChange =
+  | { do: 'compute'; text: string }
+  | { do: 'watch'; text: string }
+  | { do: 'unwatch' }
+  | { do: 'rename'; branch: Clamped; text: string }
+  | { do: 'record'; text: string }
+  | { do: 'add-frames'; text: string }
+  | { do: 'notice'; text: string }
+  | { do: 'run-ahead' }
+  | { do: 'spare-workers' }
+  | { do: 'answer'; node: number; ticket: number; bytes: Uint8Array }
+  | { do: 'fail'; node: number; text: string }
+  | { do: 'rest' };
+
+/**
+ * The job that `Core.begin` starts. `strike` replays the run without the action of a frame.
+ */
+export type JobRequest =
+  | { kind: 'strike'; frame: Clamped }
+  | { kind: 'compare'; one: Clamped; other: Clamped }
+  | { kind: 'chain' }
+  | { kind: 'clients' }
+  | { kind: 'search'; words: string }
+  | { kind: 'restore'; saved: SavedRun }
+  | { kind: 'written-tables' }
+  | { kind: 'explain'; frame?: Clamped };
+
+/**
+ * The unit of a step through the history.
+ */
+export type Unit = 'key' | 'all';
+
+/**
+ * The default is an ordinary card, with a generated caption.
+ */
+export type CardRequest = {
+  /**
+   * Where it is shown.
+   */
+  kind: CardKind;
+  /**
+   * The frame of the table before it.
+   */
+  since: number;
+  /**
+   * The frame that it shows.
+   */
+  frame: number;
+  /**
+   * Its time, if that is later than the frame's.
+   */
+  timeMs: number | null;
+  /**
+   * With this, it is headed by its step, counted from that frame, and otherwise by its time.
+   */
+  startFrame: number | null;
+  /**
+   * Leaves out the ring, the connections and the messages.
+   */
+  omitsPicture: boolean;
+  /**
+   * The ratio of width to height of a large card's picture.
+   */
+  aspect: number | null;
+  /**
+   * Whether the run plays, so that a large card also has the messages that have just arrived.
+   */
+  isPlaying: boolean;
+  /**
+   * The earlier frame that the text beside a large card is about. Its node is marked as the one that has acted.
+   */
+  narratedFrame: number | null;
+  /**
+   * A later frame, whose tree of a broadcast keeps the nodes in place while this one's grows.
+   */
+  treeFrame: number | null;
+  /**
+   * The headline that goes with `text`.
+   */
+  headline: string;
+  /**
+   * An author's or an explanation's text, which replaces the caption.
+   */
+  text: string | null;
+  /**
+   * At a turning point, what should have happened.
+   */
+  instead: string;
+  /**
+   * The messages of a turning point's step, in words.
+   */
+  notes: Array<string>;
+  /**
+   * If an author has written this table, the frames of all their tables. Otherwise empty.
+   */
+  storyFrames: Array<number>;
+  /**
+   * The ids of the messages that the author shows.
+   */
+  messageIds: Array<number>;
+  /**
+   * Whether it is one of the tables that explain a failure.
+   */
+  isExplained: boolean;
+  /**
+   * Whether it is the last of those.
+   */
+  isFailure: boolean;
+  /**
+   * What the violated property reads.
+   */
+  reads: Array<Partial<ReadColumn>>;
+  /**
+   * Whether the violators of `reads` replace the protocol's own marks. Otherwise they count only if it has none.
+   */
+  replacesMarks: boolean;
+  /**
+   * The other side of a comparison. The cells that differ from it are marked, and their columns are shown.
+   */
+  counterpart: Counterpart | null;
+  /**
+   * Which columns it has.
+   */
+  columns: Partial<ColumnRequest>;
+};
+
+/**
+ * Where a card is shown.
+ */
+export type CardKind = 'table' | 'live' | 'large';
+
+/**
+ * A frame of another branch.
+ */
+export type Counterpart = { branch: number; frame: number };
+
+/**
+ * What has a say in a card's columns, besides its own table.
+ */
+export type ColumnRequest = {
+  /**
+   * Those that an explanation's headline is about.
+   */
+  own: Array<string>;
+  /**
+   * Those that all tables of an explanation share, the most important first.
+   */
+  shared: Array<string>;
+  /**
+   * Whether they are the protocol's usual ones, as in the live card, and do not follow the caption.
+   */
+  areUsual: boolean;
+  /**
+   * The page's columns for all its tables, which replace the card's own.
+   */
+  fixed: Array<string>;
+  /**
+   * The author's, from left to right, which replace all of those.
+   */
+  named: Array<string>;
+  /**
+   * Those that the reader has turned on.
+   */
+  turnedOn: Array<string>;
+  /**
+   * Those that the reader has turned off.
+   */
+  turnedOff: Array<string>;
+  /**
+   * Those that a request has changed.
+   */
+  preferred: Array<string>;
+  /**
+   * Those that are worth showing, because they have had content.
+   */
+  used: Array<string>;
+  /**
+   * Those that have had a value other than zero, in the order in which they got it.
+   */
+  nonzero: Array<string>;
+  /**
+   * Whether even an author's columns give way, as on a phone.
+   */
+  isNarrow: boolean;
+};
+
+/**
+ * A column that a property reads, or a field of the state that has no column.
+ */
+export type ReadColumn = {
+  /**
+   * The id of the column.
+   */
+  id: string;
+  /**
+   * The names of the nodes whose values violate the property at this frame.
+   */
+  violators: Array<string>;
+  /**
+   * If this is a field without a column, its heading. The card then gets one.
+   */
+  title: string | null;
+  /**
+   * That field's value at each node where it is known.
+   */
+  values: Array<FieldValue>;
+};
+
+/**
+ * How far a row of cards has come.
+ */
+export type TablesRequest = {
+  /**
+   * The frame of its last table.
+   */
+  last: number | null;
+  /**
+   * No other frame up to this one gets a table.
+   */
+  judged: number | null;
+  /**
+   * Whether the run has stopped growing, so that its last frame gets a table if it shows anything new.
+   */
+  isEnded: boolean;
+  /**
+   * If all cards have the same columns, their ids. A table that would look like the one before is then left out.
+   */
+  columns: Array<string>;
+};
+
+/**
+ * What a replay needs of a saved run, besides the lab that its script has opened. A link is one without actions.
+ */
+export type SavedRun = {
+  /**
+   * In the order in which the user took them.
+   */
+  actions: Array<SavedAction>;
+  /**
+   * By id.
+   */
+  branches: Array<SavedBranch>;
+  /**
+   * The branch that was shown.
+   */
+  branch: number;
+  /**
+   * The frame that was shown.
+   */
+  frame: number;
+  /**
+   * The ids of the columns that the fingerprints cover. `None` if there are none to compare.
+   */
+  columns: Array<string> | null;
+  /**
+   * That of the shown frame, in hexadecimal.
+   */
+  fingerprint: string;
+  /**
+   * The branches that were deleted.
+   */
+  removed?: Array<number>;
+};
+
+/**
+ * What a user has done at `frame` of a branch that had `frames` frames then.
+ */
+export type SavedAction =
+  | { do: 'act'; branch: number; frame: number; frames: number; line: string; timeMs: number | null }
+  | { do: 'strike'; branch: number; frame: number; frames: number }
+  | { do: 'rename'; branch: number; name: string };
+
+/**
+ * A branch as it was saved.
+ */
+export type SavedBranch = {
+  /**
+   * Its length.
+   */
+  frames: number;
+  /**
+   * Whether all its expectations were decided.
+   */
+  isDecided: boolean;
+  /**
+   * Its fingerprints.
+   */
+  trail?: Trail | null;
+};
+
+/**
+ * A change of a script.
+ */
+export type ScriptEdit =
+  | { do: 'line'; keyword: string; argument: string }
+  | { do: 'without'; keywords: Array<string> }
+  | { do: 'transport'; word: string }
+  | { do: 'comment'; text: string }
+  | { do: 'rules-off'; ids: Array<string> }
+  | { do: 'broken-story'; ids: Array<string> };
+
 /** The noun for each word of a fault. */
 export type FaultNouns = {
   crash: 'crash';

@@ -244,7 +244,7 @@ fn fill_rows(
         let Some(title) = &read.title else { continue };
         card.columns.push(CardColumn::added(&read.id, title, "The property reads this field.", "text"));
         for row in &mut card.rows {
-            let value = read.values.iter().find(|(name, _)| *name == row.name).map(|(_, text)| text.as_str());
+            let value = read.values.iter().find(|value| value.node == row.name).map(|value| value.text.as_str());
             // A field is recorded only at the steps of the failure.
             let text = value.unwrap_or(if row.status == "running" { "?" } else { "" }).to_owned();
             let values = if text.is_empty() { Vec::new() } else { vec![text.clone()] };

@@ -1,7 +1,14 @@
 //! What a card is wanted for. Columns are named by their ids.
 
+use serde::Deserialize;
+
+use crate::lab::core_requests::{clamped, clamped_option};
+use crate::lab::failure_step::FieldValue;
+
 /// Where a card is shown.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "lowercase")]
 pub enum CardKind {
     /// One of a row of cards, about what has happened since the one before.
     #[default]
@@ -13,17 +20,22 @@ pub enum CardKind {
 }
 
 /// The default is an ordinary card, with a generated caption.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(default, rename_all = "camelCase")]
 pub struct CardRequest {
     /// Where it is shown.
     pub kind: CardKind,
     /// The frame of the table before it.
+    #[serde(deserialize_with = "clamped")]
     pub since: usize,
     /// The frame that it shows.
+    #[serde(deserialize_with = "clamped")]
     pub frame: usize,
     /// Its time, if that is later than the frame's.
     pub time_ms: Option<f64>,
     /// With this, it is headed by its step, counted from that frame, and otherwise by its time.
+    #[serde(deserialize_with = "clamped_option")]
     pub start_frame: Option<usize>,
     /// Leaves out the ring, the connections and the messages.
     pub omits_picture: bool,
@@ -32,8 +44,10 @@ pub struct CardRequest {
     /// Whether the run plays, so that a large card also has the messages that have just arrived.
     pub is_playing: bool,
     /// The earlier frame that the text beside a large card is about. Its node is marked as the one that has acted.
+    #[serde(deserialize_with = "clamped_option")]
     pub narrated_frame: Option<usize>,
     /// A later frame, whose tree of a broadcast keeps the nodes in place while this one's grows.
+    #[serde(deserialize_with = "clamped_option")]
     pub tree_frame: Option<usize>,
     /// The headline that goes with `text`.
     pub headline: String,
@@ -52,17 +66,20 @@ pub struct CardRequest {
     /// Whether it is the last of those.
     pub is_failure: bool,
     /// What the violated property reads.
+    #[cfg_attr(feature = "typescript", ts(type = "Array<Partial<ReadColumn>>"))]
     pub reads: Vec<ReadColumn>,
     /// Whether the violators of `reads` replace the protocol's own marks. Otherwise they count only if it has none.
     pub replaces_marks: bool,
     /// The other side of a comparison. The cells that differ from it are marked, and their columns are shown.
     pub counterpart: Option<Counterpart>,
     /// Which columns it has.
+    #[cfg_attr(feature = "typescript", ts(type = "Partial<ColumnRequest>"))]
     pub columns: ColumnRequest,
 }
 
 /// A frame of another branch.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[expect(missing_docs, reason = "the names say it")]
 pub struct Counterpart {
     pub branch: usize,
@@ -70,7 +87,9 @@ pub struct Counterpart {
 }
 
 /// What has a say in a card's columns, besides its own table.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(default, rename_all = "camelCase")]
 pub struct ColumnRequest {
     /// Those that an explanation's headline is about.
     pub own: Vec<String>,
@@ -97,7 +116,9 @@ pub struct ColumnRequest {
 }
 
 /// A column that a property reads, or a field of the state that has no column.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(default, rename_all = "camelCase")]
 pub struct ReadColumn {
     /// The id of the column.
     pub id: String,
@@ -105,8 +126,8 @@ pub struct ReadColumn {
     pub violators: Vec<String>,
     /// If this is a field without a column, its heading. The card then gets one.
     pub title: Option<String>,
-    /// That field's value at each node where it is known, after the node's name.
-    pub values: Vec<(String, String)>,
+    /// That field's value at each node where it is known.
+    pub values: Vec<FieldValue>,
 }
 
 impl CardRequest {

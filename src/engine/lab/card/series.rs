@@ -1,12 +1,14 @@
 //! Extends a row of cards as its run grows. The row is only appended to, so that no card moves while it is being read.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::{CardBuilder, frame_at, go_to};
 use crate::lab::{Lab, Unit};
 
 /// How far a row of cards has come.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(default, rename_all = "camelCase")]
 pub struct TablesRequest {
     /// The frame of its last table.
     pub last: Option<usize>,
@@ -29,7 +31,7 @@ pub struct NewTables {
 }
 
 /// A table of a failure, or its counterpart in a replay.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Deserialize, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
 #[expect(missing_docs, reason = "as in `FailureTable`")]

@@ -8,13 +8,14 @@ mod trail;
 
 use std::collections::BTreeMap;
 
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer};
 
 pub use replay::{Fork, Replay, ReplayStep, Replayed, Struck};
 pub use trail::{BranchDifference, Trail, Trails};
 
 /// What a replay needs of a saved run, besides the lab that its script has opened. A link is one without actions.
 #[derive(Clone, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct SavedRun {
     /// In the order in which the user took them.
     #[serde(default)]
@@ -24,6 +25,7 @@ pub struct SavedRun {
     /// The branch that was shown.
     pub branch: usize,
     /// The frame that was shown.
+    #[serde(deserialize_with = "saturating")]
     pub frame: usize,
     /// The ids of the columns that the fingerprints cover. `None` if there are none to compare.
     pub columns: Option<Vec<String>>,
@@ -31,11 +33,18 @@ pub struct SavedRun {
     pub fingerprint: String,
     /// The branches that were deleted.
     #[serde(default)]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub removed: Vec<usize>,
+}
+
+/// A link may lead to a frame beyond the end of its run, even one that does not fit in wasm's 32 bits.
+fn saturating<'de, D: Deserializer<'de>>(deserializer: D) -> Result<usize, D::Error> {
+    Ok(u64::deserialize(deserializer)?.try_into().unwrap_or(usize::MAX))
 }
 
 /// What a user has done at `frame` of a branch that had `frames` frames then.
 #[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(tag = "do", rename_all = "lowercase", rename_all_fields = "camelCase")]
 #[expect(missing_docs, reason = "the docs of the enum and its variants describe the fields")]
 pub enum SavedAction {
@@ -49,6 +58,7 @@ pub enum SavedAction {
 
 /// A branch as it was saved.
 #[derive(Clone, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields = nullable))]
 #[serde(rename_all = "camelCase")]
 pub struct SavedBranch {
     /// Its length.
