@@ -49,7 +49,7 @@ pub struct Find {
     #[command(flatten)]
     pub(crate) trust: TrustOption,
     #[command(flatten)]
-    options: SearchOptions,
+    pub(crate) options: SearchOptions,
     #[command(flatten)]
     each_rule: EachRule,
 }

@@ -12,6 +12,7 @@ pub fn execute(command: &Go, cx: &Context, plugins: &dyn Plugins, out: &mut dyn 
     let environment = Environment {
         load: &|file| plugins.register(&cx.registry, &[file.to_owned()]),
         expect_search: &|| plugins.expect_search(),
+        interprets_wasm: plugins.interprets_wasm(),
         warnings: &|| plugins.warnings(),
         explanation_text: |explanation| explanation::text(explanation, ""),
         json_version: JSON_VERSION,

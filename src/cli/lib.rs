@@ -147,6 +147,16 @@ impl Command {
         option.file().map(|path| OutputFile::claim(path, kind, &[&inputs, plugin_files].concat())).transpose()
     }
 
+    /// Whether a clock can end the command's search. `go` is left out, because it refuses instead of warning.
+    fn has_time_limit(&self) -> bool {
+        match self {
+            Self::Test(_) => true,
+            Self::Find(command) => command.options.time_limit_ms.is_some(),
+            Self::Swarm(command) => command.time_limit_ms.is_some(),
+            _ => false,
+        }
+    }
+
     fn execute(self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         match self {
             Self::Run(command) => command.execute(cx, plugins, out),
@@ -201,6 +211,9 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     }
     if is_long || matches!(command, Command::Test(_) | Command::Find(_)) {
         plugins.expect_search();
+    }
+    if command.has_time_limit() {
+        plugins.expect_time_limit();
     }
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|loaded| {
         command.expand_wildcards()?;

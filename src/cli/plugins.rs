@@ -37,6 +37,15 @@ pub trait Plugins {
     /// affects only WASI programs.
     fn expect_search(&self) {}
 
+    /// Called before `register` if a clock ends the search. A program that [interprets](Self::interprets_wasm) its
+    /// plug-in then covers less, and has to say so.
+    fn expect_time_limit(&self) {}
+
+    /// Whether even a search runs wasm modules on an interpreter, which is much slower than compiled code.
+    fn interprets_wasm(&self) -> bool {
+        false
+    }
+
     /// Called before `register` if the user lets random walks leave the sandbox. Returns whether this program can do that.
     fn trust(&self) -> bool {
         false

@@ -17,6 +17,13 @@ use crate::{Environment, Go, Verdict, repository, saved};
 /// For each lab.
 const TIME_LIMIT_MS: u64 = 60_000;
 
+/// On an interpreter, the same time holds far fewer runs, so a pass would mean much less than the manual says.
+const NEEDS_JIT: &str = "Nothing was checked: this program can only interpret your code, so a search with a time limit \
+    would miss bugs. Do one of these:\n  \
+    - Use the npm package: npx consensus-lab go\n  \
+    - Install this program again with Wasmtime (x86-64 and AArch64): cargo install --features jit …\n  \
+    - Give --runs N and no --time-limit. That plays the same runs as the other programs, but slowly.";
+
 impl Go {
     /// Checks the student's code, and writes the report.
     ///
@@ -53,6 +60,9 @@ impl Go {
     }
 
     fn check(&self, environment: &Environment<'_>) -> Result<Report, CallError> {
+        if environment.interprets_wasm && self.search_limit_ms().is_some() {
+            return Err(CallError::Usage(NEEDS_JIT.to_owned()));
+        }
         let began = Instant::now();
         let interrupt = Interrupt::catch()?;
         let mut report = Report::new(self, environment.json_version);
@@ -84,6 +94,14 @@ impl Go {
         report.finish(is_stopped());
         interrupt.release();
         Ok(report)
+    }
+
+    /// The time limit of each lab's search, or `None` if only `--runs` ends it.
+    fn search_limit_ms(&self) -> Option<u64> {
+        match (self.time_limit_ms, self.runs) {
+            (None, None) => Some(TIME_LIMIT_MS),
+            (limit_ms, _) => limit_ms,
+        }
     }
 
     /// Builds the labs that are to be checked, in the order of their searches.
@@ -118,16 +136,11 @@ impl Go {
         if labs.last().is_some_and(|(built, _)| !self.is_fresh && !saved::numbers(&built.work).is_empty()) {
             labs.reverse();
         }
-        let limit_ms = match (self.time_limit_ms, self.runs) {
-            (Some(limit_ms), _) => limit_ms,
-            (None, Some(_)) => u64::MAX,
-            (None, None) => TIME_LIMIT_MS,
-        };
         let assignment = |(built, scope)| Assignment {
             built,
             scope,
             seed: self.seed,
-            limit_ms,
+            limit_ms: self.search_limit_ms().unwrap_or(u64::MAX),
             shrink_limit_ms: self.shrink_limit_ms,
             runs_max: self.runs.map_or(u64::MAX, Into::into),
             threads: self.threads.map_or_else(lanes::available, Into::into).min(lanes::LANES_MAX),

@@ -49,6 +49,8 @@ pub struct Environment<'a> {
     pub load: &'a dyn Fn(&Path) -> Result<Registry, String>,
     /// Compiles the loaded plug-ins for a search. That takes longer than replaying a short run without it.
     pub expect_search: &'a dyn Fn(),
+    /// Whether the program has only an interpreter for wasm. It then refuses a search with a time limit.
+    pub interprets_wasm: bool,
     /// The warnings of all loaded plug-ins so far, each as `FILE: warning: TEXT`.
     pub warnings: &'a dyn Fn() -> Vec<String>,
     /// Writes an explanation as the other commands do.

@@ -174,7 +174,7 @@ impl Report {
             finding.write(environment, out)?;
         }
         if self.failures.is_empty() {
-            self.write_totals(out)?;
+            self.write_totals(environment, out)?;
         }
         if self.keeps_going {
             self.write_groups(out)?;
@@ -189,7 +189,7 @@ impl Report {
         }
     }
 
-    fn write_totals(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn write_totals(&self, environment: &Environment<'_>, out: &mut dyn Write) -> io::Result<()> {
         let Totals { runs, simulated_ms, elections, hints, .. } = &self.totals;
         let start = match self.verdict() {
             _ if self.is_interrupted => "Stopped after",
@@ -215,10 +215,8 @@ impl Report {
             return Ok(());
         }
         let harsh = if self.is_harsh { "" } else { ", or --harsh" };
-        writeln!(
-            out,
-            "That is no proof. Try a longer --time-limit, another --seed{harsh}. Data races need go test -race."
-        )
+        let longer = if environment.interprets_wasm { "more --runs" } else { "a longer --time-limit" };
+        writeln!(out, "That is no proof. Try {longer}, another --seed{harsh}. Data races need go test -race.")
     }
 
     /// Lists the failures of this search, and the saved ones that it has not met again.

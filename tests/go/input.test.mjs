@@ -145,7 +145,7 @@ test('a long map shows its highest keys', () => {
 
 test('a folder without a solution is refused before anything is built', () => {
   const env = { ...ENV, CONSENSUS_LAB_CACHE: write({}) };
-  const { status, stderr } = lab(['go'], { cwd: write({ '.git/HEAD': '', 'main.go': 'package main' }), env });
+  const { status, stderr } = lab(['go', '--runs', '1'], { cwd: write({ '.git/HEAD': '', 'main.go': 'package main' }), env });
   assert.equal(status, 2);
   assert.match(stderr, /^No Raft lab was found in this folder/);
 });
@@ -162,14 +162,27 @@ test('the module is built again only after a change', () => {
 
 test('no Go, and an old one', () => {
   const folder = write({ go: '#!/bin/sh\necho go version go1.21.5 linux/amd64\n' });
-  const message = (PATH) => lab(['go', student()], { env: { ...ENV, PATH } }).stderr;
+  const message = (PATH) => lab(['go', student(), '--runs', '1'], { env: { ...ENV, PATH } }).stderr;
   assert.match(message(path.join(folder, 'none')), /Go cannot be run: it was not found. Install Go 1.24/);
   chmodSync(path.join(folder, 'go'), 0o755);
   assert.match(message(folder), /Go 1.21 is too old/);
 });
 
+test('without Wasmtime, a search with a time limit is refused before anything is built', () => {
+  const options = { cwd: student(), env: { ...ENV, CONSENSUS_LAB_CACHE: write({}) } };
+  for (const limits of [[], ['--time-limit', '1s'], ['--runs', '1', '--time-limit', '1h']]) {
+    const { status, stdout, stderr } = lab(['go', ...limits], options);
+    assert.deepEqual([status, stdout], [2, '']);
+    assert.match(stderr, /^Nothing was checked.*npx consensus-lab go.*cargo install --features jit.*--runs N/s);
+  }
+  const { passed, error } = JSON.parse(lab(['go', '--json'], options).stdout);
+  assert.equal(passed, false);
+  assert.match(error.message, /--features jit/);
+  assert.deepEqual(readdirSync(options.env.CONSENSUS_LAB_CACHE), []);
+});
+
 test('Ctrl-C ends a search with a message, and is no pass', async () => {
-  const child = spawn(PROGRAM, ['go', student(), '--time-limit', '1h'], { env: ENV });
+  const child = spawn(PROGRAM, ['go', student(), '--runs', '1000000000'], { env: ENV });
   let output = '';
   child.stdout.on('data', (text) => (output += text));
   child.stderr.on('data', (text) => {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{self, Read};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -23,8 +23,21 @@ use crate::tiered::Tiered as Engine;
 /// Names the wasm build of QuickJS. The npm package sets it; without it the native program uses its linked engine.
 const ENGINE_VARIABLE: &str = "CONSENSUS_LAB_QUICKJS";
 
+const INTERPRETER_WARNING: &str = "warning: this program interprets wasm, so the search covers much less within its time \
+    limit. For full speed, use npx consensus-lab, or install it again with cargo install --features jit.";
+
+/// Empty if the variable is not set.
+fn engine_file() -> PathBuf {
+    PathBuf::from(env::var_os(ENGINE_VARIABLE).unwrap_or_default())
+}
+
+/// Whether a plug-in is a wasm module, or JavaScript for the wasm build of QuickJS.
+fn runs_as_wasm(code: &[u8]) -> bool {
+    code.starts_with(b"\0asm") || !engine_file().as_os_str().is_empty()
+}
+
 fn loader(runtime: impl Runtime + 'static) -> Loader {
-    let file = PathBuf::from(env::var_os(ENGINE_VARIABLE).unwrap_or_default());
+    let file = engine_file();
     #[cfg(not(target_os = "wasi"))]
     if file.as_os_str().is_empty() {
         crate::watchdog::start();
@@ -69,11 +82,18 @@ pub struct Files {
     /// The code of the files that had to be bundled, without its source map.
     bundles: Arc<Mutex<BTreeMap<PathBuf, String>>>,
     is_trusted: Arc<AtomicBool>,
+    /// Whether the next plug-in that runs as wasm gets [`INTERPRETER_WARNING`].
+    is_warning_due: Arc<AtomicBool>,
 }
 
 impl Files {
     fn load(&self, path: &Path, code: &[u8]) -> Loaded {
-        self.loader.get_or_init(|| loader(Engine)).load_mapped(code, &|address| read_map(path, address))
+        let plugin = self.loader.get_or_init(|| loader(Engine)).load_mapped(code, &|address| read_map(path, address));
+        if plugin.is_ok() && runs_as_wasm(code) && self.is_warning_due.swap(false, Ordering::Relaxed) {
+            // It comes before the search, so that the user need not wait for the time limit to learn of it.
+            _ = writeln!(io::stderr(), "{INTERPRETER_WARNING}");
+        }
+        plugin
     }
 
     fn keep(&self, file: String, plugin: Loaded) -> Loaded {
@@ -144,6 +164,14 @@ impl Plugins for Files {
     fn expect_search(&self) {
         self.loader.get_or_init(|| loader(crate::jit::Compiler));
         crate::tiered::compile_loaded();
+    }
+
+    fn expect_time_limit(&self) {
+        self.is_warning_due.store(self.interprets_wasm(), Ordering::Relaxed);
+    }
+
+    fn interprets_wasm(&self) -> bool {
+        cfg!(not(any(target_os = "wasi", all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))))
     }
 
     fn trust(&self) -> bool {

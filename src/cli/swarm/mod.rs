@@ -58,7 +58,7 @@ pub struct Swarm {
     seeds: Option<u64>,
     /// Start no further seed after this much real time, such as 30s
     #[arg(long = "time-limit", value_name = "TIME", value_parser = args::duration_ms, conflicts_with = "is_show")]
-    time_limit_ms: Option<u64>,
+    pub time_limit_ms: Option<u64>,
     /// The most threads; the output is the same with any number [default: one per CPU, or 1 with --shard]
     #[arg(long, value_name = "N")]
     threads: Option<NonZeroUsize>,

@@ -20,6 +20,15 @@ test('cargo install --git installs the program', async () => {
   const { status, stderr } = await call([program, 'serve'], { cwd });
   assert.equal(status, 2);
   assert.match(stderr, /npx consensus-lab serve/);
+  const refused = await call([program, 'go'], { cwd });
+  assert.equal(refused.status, 2);
+  assert.match(refused.stderr, /cargo install --features jit/);
+});
+
+test('Wasmtime is compiled only with the feature jit', async () => {
+  const tree = ['cargo', 'tree', '--package', 'consensus-lab', '--locked', '--prefix', 'none'];
+  assert.doesNotMatch(await succeed(tree, { cwd: ROOT }), /^wasmtime /m);
+  assert.match(await succeed([...tree, '--features', 'jit'], { cwd: ROOT }), /^wasmtime /m);
 });
 
 test('without default features the library has none of the program’s dependencies', async () => {

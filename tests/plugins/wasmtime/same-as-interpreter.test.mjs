@@ -39,6 +39,23 @@ for (const [name, protocol, words, status, pattern] of [
   });
 }
 
+test('only the interpreter warns, once, that a search of a wasm plug-in covers less within its time limit', () => {
+  const plugin = ['--plugin', MODULES.mine, '--protocol', 'mine'];
+  const limits = ['--threads', '1', '--time-limit', '1ms'];
+  const warnings = (program, args) => call(program, [...args, ...limits]).stderr.match(/--features jit/g)?.length ?? 0;
+  const tested = ['test', MODULES.mine, '--failures', path.join(scratch, 'failures')];
+  for (const args of [tested, ['find', ...plugin], ['swarm', ...plugin, '--transport', 'direct']]) {
+    assert.equal(warnings(INTERPRETING, args), 1, args[0]);
+  }
+  assert.equal(warnings(COMPILING, tested), 0);
+  assert.equal(warnings(INTERPRETING, ['find', '--protocol', 'paxos']), 0, 'JavaScript runs in the linked QuickJS');
+});
+
+test('with Wasmtime, go accepts a time limit', () => {
+  const { stderr } = spawnSync(COMPILING, ['go'], { encoding: 'utf8', cwd: scratch, env: { PATH: scratch } });
+  assert.match(stderr, /Go cannot be run/);
+});
+
 test('a WASI program that works hard moves to Wasmtime within a run, with its memory, clock and seed', () => {
   const file = path.join(scratch, 'work.txt');
   writeFileSync(file, `protocol poller\nnodes a b\nseed 1\nat 1500ms work at a\nrun 3.5s\n`);
