@@ -14,6 +14,7 @@ const SDK_MANIFEST: &str = concat!(
     env!("CARGO_PKG_VERSION"),
     r#""
 edition = "2024"
+rust-version = "1.100"
 license = "MIT OR Apache-2.0"
 
 [lib]
@@ -32,6 +33,7 @@ const MANIFEST: &str = r#"[package]
 name = "plugin"
 version = "0.1.0"
 edition = "2024"
+rust-version = "1.100"
 
 [workspace]
 

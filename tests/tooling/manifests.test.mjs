@@ -26,6 +26,11 @@ test('both manifests describe the same package, in the crate’s version', () =>
   assert.equal(root.version, /^version = "(.*)"$/m.exec(read('Cargo.toml'))?.[1]);
 });
 
+test('the published package requires the same Node.js as the checkout', () => {
+  assert.deepEqual(published.engines, root.engines);
+  assert.match(published.engines.node, /^>=\d+$/);
+});
+
 test('the root’s entry points and files are those of pkg/', () => {
   for (const field of ['bin', 'main', 'types', 'unpkg', 'jsdelivr', 'customElements']) {
     assert.deepEqual(root[field], inPkg(published[field]), field);

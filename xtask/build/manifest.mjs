@@ -26,6 +26,7 @@ export function manifestOf(root) {
   const manifest = {
     ...Object.fromEntries(COPIED.map((field) => [field, root[field]])),
     ...Object.fromEntries(WITH_PATHS.map((field) => [field, withinPkg(root[field])])),
+    engines: root['engines'],
     sideEffects: root['sideEffects'],
     // Without a leading slash, `*.js` would match in every folder.
     files: patterns.filter((one) => /^!?pkg\//.test(one)).map((one) => one.replace('pkg/*', '/*').replace('pkg/', '')),
