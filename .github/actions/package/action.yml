@@ -4,10 +4,10 @@ description: Downloads this run's tarball, and the folder pkg/ that it was packe
 runs:
   using: composite
   steps:
-    - uses: actions/download-artifact@v7
+    - uses: actions/download-artifact@v8
       with:
         name: tarball
-    - uses: actions/download-artifact@v7
+    - uses: actions/download-artifact@v8
       with:
         name: pkg
         path: pkg
