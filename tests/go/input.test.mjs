@@ -145,7 +145,10 @@ test('a long map shows its highest keys', () => {
 
 test('a folder without a solution is refused before anything is built', () => {
   const env = { ...ENV, CONSENSUS_LAB_CACHE: write({}) };
-  const { status, stderr } = lab(['go', '--runs', '1'], { cwd: write({ '.git/HEAD': '', 'main.go': 'package main' }), env });
+  const { status, stderr } = lab(['go', '--runs', '1'], {
+    cwd: write({ '.git/HEAD': '', 'main.go': 'package main' }),
+    env,
+  });
   assert.equal(status, 2);
   assert.match(stderr, /^No Raft lab was found in this folder/);
 });
