@@ -18,7 +18,7 @@ import { ROOT, Stop, inParallel, must, say } from '../shell.mjs';
 /** The parts of a Babel path that are used. @typedef {{node: {id?: Named, key?: Named, callee?: {property?: Named}}}} NodePath */
 
 const INSTRUMENTER = '@stryker-mutator/instrumenter';
-const VERSION = '9.6.1';
+const VERSION = '10.3.0';
 const DRAWN = 40;
 const COMMANDS = [
   'find --threads 1 --states 300 --moves 300 --events 200',

@@ -21,8 +21,15 @@ const SIGNS = '♛✕◑◔⇄┃│';
 const WEIGHTS = { wght: { min: 400, max: 700 } };
 
 /**
- * @type {{name: string, source: string, text: string, axes?: Record<string, number | {min: number, max: number}>}[]}
+ * @typedef {object} Font
+ * @property {string} name
+ * @property {string} source
+ * @property {string} text
+ * @property {Record<string, number | {min: number, max: number}>} [axes]
+ * @property {string[]} [features] - the OpenType features to keep; by default all
  */
+
+/** @type {Font[]} */
 const FONTS = [
   { name: 'lab-sans', source: 'inter-ui/variable/InterVariable.woff2', text: TEXT, axes: { ...WEIGHTS, opsz: 14 } },
   {
@@ -30,6 +37,8 @@ const FONTS = [
     source: '@fontsource-variable/source-serif-4/files/source-serif-4-latin-wght-normal.woff2',
     text: TEXT,
     axes: WEIGHTS,
+    // The page has no old-style figures, which would add 2 kB.
+    features: ['ccmp', 'dnom', 'frac', 'kern', 'liga', 'locl', 'mark', 'mkmk', 'numr', 'pnum', 'tnum'],
   },
   {
     name: 'lab-signs',
@@ -63,9 +72,9 @@ export async function buildFonts() {
     for (const [from = '', to = ''] of LICENCES) {
       writeFileSync(path.join(FOLDER, to), readFileSync(path.join(MODULES, from)));
     }
-    for (const { name, source, text, axes } of FONTS) {
+    for (const { name, source, text, axes, features } of FONTS) {
       const font = readFileSync(path.join(MODULES, source));
-      const options = { targetFormat: 'woff2', ...(axes ? { variationAxes: axes } : {}) };
+      const options = { targetFormat: 'woff2', keepFeatures: features, ...(axes ? { variationAxes: axes } : {}) };
       writeFileSync(path.join(FOLDER, `${name}.woff2`), await subset(font, text, options));
     }
   });

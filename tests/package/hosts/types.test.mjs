@@ -31,9 +31,9 @@ test('attributes are typed in Vue templates', () => {
   const vue = (/** @type {string} */ attributes) =>
     `<script setup lang="ts">\nimport 'consensus-lab/vue';\n</script>\n<template><consensus-lab ${attributes} /></template>\n`;
   const options = { skipLibCheck: true, jsx: 'preserve' };
-  const good = check('vue-tsc/bin/vue-tsc.js', { 'Good.vue': vue('scenario="raft/fig-8" :frame="7"') }, options);
+  const good = check('../vue-tsc.mjs', { 'Good.vue': vue('scenario="raft/fig-8" :frame="7"') }, options);
   assert.equal(good.status, 0, good.words);
-  const bad = check('vue-tsc/bin/vue-tsc.js', { 'Bad.vue': vue('controls="tiny"') }, options);
+  const bad = check('../vue-tsc.mjs', { 'Bad.vue': vue('controls="tiny"') }, options);
   assert.match(bad.words, /"tiny"/);
 });
 
@@ -44,7 +44,11 @@ test('attributes are typed in Svelte templates', () => {
     writeFileSync(path.join(PLACE, 'Chapter.svelte'), svelte(attributes));
     writeFileSync(
       path.join(PLACE, 'tsconfig.json'),
-      JSON.stringify({ compilerOptions: { ...OPTIONS, skipLibCheck: true }, include: ['*.svelte'] }),
+      JSON.stringify({
+        compilerOptions: { ...OPTIONS, skipLibCheck: true },
+        contentMappers: [{ package: '@sveltejs/ts-content-mapper' }],
+        include: ['*.svelte'],
+      }),
     );
     const args = [path.join(HERE, 'node_modules', 'svelte-check', 'bin', 'svelte-check'), '--workspace', PLACE];
     const { status, stdout } = spawnSync(process.execPath, [...args, '--tsconfig', './tsconfig.json'], {
