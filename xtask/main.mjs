@@ -17,7 +17,6 @@ import { Stop, command } from './shell.mjs';
 
 const RUN_OPTIONS = {
   'tarball FILE': 'test this tarball and the pkg/ that it was packed from, and build neither',
-  resume: 'continue this command’s last run, if no file has changed since',
 };
 
 /** @type {Record<string, Command>} */

@@ -1,6 +1,6 @@
 // A temporary folder that is removed afterwards.
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 
@@ -10,10 +10,6 @@ import path from 'node:path';
  * @returns {Promise<T>}
  */
 export async function inScratch(work) {
-  const folder = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-'));
-  try {
-    return await work(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(path.join(os.tmpdir(), 'consensus-lab-'));
+  return await work(folder.path);
 }

@@ -83,24 +83,23 @@ function invocation(program, args) {
  * @param {string} program
  * @param {string[]} args
  * @param {{mode?: 'inherit' | 'capture' | 'tee' | 'quiet', env?: Record<string, string>, cwd?: string,
- *   isBackground?: boolean, isErrorLive?: boolean, onLine?: (line: string) => void}} [options]
+ *   isBackground?: boolean, onLine?: (line: string) => void}} [options]
  *   `capture` captures both streams; `quiet` captures stdout and shows stderr; `tee` shows both and also captures
- *   stdout. `isBackground` runs the program at a low priority. `isErrorLive` never holds stderr back. `onLine` gets
- *   each line of a captured stdout as it is printed.
+ *   stdout. `isBackground` runs the program at a low priority. `onLine` gets each line of a captured stdout as it is
+ *   printed.
  * @returns {Promise<Outcome>}
  */
 export function run(program, args, options = {}) {
-  const { mode = 'inherit', env = {}, cwd = ROOT, isBackground = false, isErrorLive = false, onLine } = options;
+  const { mode = 'inherit', env = {}, cwd = ROOT, isBackground = false, onLine } = options;
   const held = heldBack.getStore();
   const show = (/** @type {string} */ text) => (held ? held.push(text) : process.stdout.write(text));
   const isBuild = program === 'cargo' && args[0] !== 'bench';
   const shown = held ? 'pipe' : 'inherit';
-  const errors = isErrorLive ? 'inherit' : shown;
   return new Promise((resolve) => {
     const child = spawn(...invocation(program, args), {
       cwd,
       env: { ...(isBuild && HUGE_PAGES), ...process.env, ...env },
-      stdio: ['ignore', mode === 'inherit' ? shown : 'pipe', mode === 'capture' ? 'pipe' : errors],
+      stdio: ['ignore', mode === 'inherit' ? shown : 'pipe', mode === 'capture' ? 'pipe' : shown],
     });
     try {
       const { PRIORITY_LOW, PRIORITY_BELOW_NORMAL } = constants.priority;

@@ -1,9 +1,9 @@
-// The runner builds what a file declares, prints a failure before later tests end, and resumes a stopped run.
+// The runner builds what a file declares, prints a failure before other tests end, and lets none go unnoticed.
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { workspace } from '../../xtask/build/cargo.mjs';
@@ -13,7 +13,6 @@ import { ROOT, must } from '../../xtask/shell.mjs';
 import { headerOf, testFilesIn } from '../../xtask/test/files.mjs';
 import { withBases } from '../../xtask/test/needs.mjs';
 import { PARTS, partsAt } from '../../xtask/test/parts.mjs';
-import { openProgress, resumable } from '../../xtask/test/progress.mjs';
 import { poll } from '../support/poll.mjs';
 
 const MODULES = buildOrder(await workspace());
@@ -50,67 +49,76 @@ test('a named file gets only its own modules', () => {
   assert.throws(() => modulesFor('tests/nothing.test.mjs'), /does not exist/);
 });
 
-test('a resumed run keeps its results and its seed, and refuses changed files', () =>
-  inScratch(async (scratch) => {
-    const folder = path.join(scratch, 'progress');
-    const result = async (count) => (await resumable('a', async () => ({ count }))).count;
-    assert.equal(openProgress(folder, { source: 'one', isResumed: false, seed: '7' }), '7');
-    await assert.rejects(resumable('a', () => Promise.reject(new Error('stopped'))));
-    assert.equal(await result(1), 1);
-    assert.equal(openProgress(folder, { source: 'one', isResumed: true, seed: '8' }), '7');
-    assert.equal(await result(2), 1);
-    assert.throws(() => openProgress(folder, { source: 'two', isResumed: true }), /have changed/);
-    assert.equal(openProgress(folder, { source: 'one', isResumed: false, seed: '9' }), '9');
-    assert.equal(await result(3), 3);
-  }));
-
-/** A test file whose second test fails while its first waits for the file `go`. */
-const WAITING = `import { existsSync } from 'node:fs';
-import { describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
-describe('both', { concurrency: 2 }, () => {
-  it('waits', async () => { while (!existsSync(new URL('go', import.meta.url))) await sleep(10); });
-  it('fails early', () => { throw new Error('the cause'); });
-});`;
-
-/** A test file that fails the first time, and counts its runs. */
-const FLAKY = `import { appendFileSync, readFileSync } from 'node:fs';
-import { test } from 'node:test';
-const runs = new URL('runs', import.meta.url);
-appendFileSync(runs, 'x');
-test('flaky', () => { if (readFileSync(runs, 'utf8') === 'x') throw new Error('first try'); });`;
-
-/** Runs two test files as a part does, with their output held back. */
-function startRun(scratch) {
-  const files = ['flaky.mjs', 'waiting.mjs'].map((name) => path.join(scratch, name));
-  const runner = `import { collected } from './xtask/shell.mjs';
-    import { nodeTests } from './xtask/test/node-tests.mjs';
-    const { passed, failed } = await collected(() => nodeTests(${JSON.stringify(files)}));
-    console.log(passed, 'passed,', failed, 'failed');`;
-  const env = { ...process.env, NODE_TEST_CONTEXT: undefined, CONSENSUS_LAB_PROGRESS: path.join(scratch, 'progress') };
-  const child = spawn(process.execPath, ['--input-type=module', '--eval', runner], { cwd: ROOT, env });
-  const run = { child, closed: once(child, 'close'), output: '' };
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (run.output += text));
+/**
+ * Runs test files as a part does, with their output held back.
+ * @param {string} scratch
+ * @param {Record<string, string>} sources - the code of each file, by its name
+ * @param {import('../../xtask/test/node-tests.mjs').Options} [options]
+ */
+function startRun(scratch, sources, options = {}) {
+  const write = (name, code) => {
+    writeFileSync(path.join(scratch, name), code);
+    return path.join(scratch, name);
+  };
+  const files = Object.entries(sources).map(([name, code]) =>
+    write(`${name}.mjs`, `import { after, describe, it } from 'node:test';\n${code}`),
+  );
+  const runner = `import { collected } from '${import.meta.resolve('../../xtask/shell.mjs')}';
+    import { nodeTests } from '${import.meta.resolve('../../xtask/test/node-tests.mjs')}';
+    const count = await collected(() => nodeTests(...${JSON.stringify([files, options])}));
+    console.log('\\n' + JSON.stringify(count));`;
+  const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
+  const child = spawn(process.execPath, [write('runner.mjs', runner)], { env });
+  let output = '';
+  child.stdout.setEncoding('utf8').on('data', (text) => (output += text));
+  const run = { errors: '', count: once(child, 'close').then(() => JSON.parse(output.trimEnd().split('\n').at(-1))) };
+  child.stderr.setEncoding('utf8').on('data', (text) => (run.errors += text));
   return run;
 }
 
-test('a failure is printed while other tests run, and stays a failure after the run is stopped and resumed', () =>
+const WAITS = `import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+it('waits', async () => { while (!existsSync(new URL('go', import.meta.url))) await sleep(10); });`;
+
+const FAILS = `describe('keys', () => { it('fails', () => { throw new Error('the cause'); }); });`;
+
+test('a failure is printed once, while an earlier test still runs, and is kept for the end', () =>
   inScratch(async (scratch) => {
-    writeFileSync(path.join(scratch, 'flaky.mjs'), FLAKY);
-    writeFileSync(path.join(scratch, 'waiting.mjs'), WAITING);
-    const stopped = startRun(scratch);
+    const run = startRun(scratch, { waits: WAITS, fails: FAILS }, { together: 2 });
+    const report = /keys: fails \(.*fails\.mjs:2\)\nError: the cause/;
     try {
-      await poll(() => stopped.output).match(/✖ fails early \(.*waiting\.mjs:\d+\)\nError: the cause/);
-      // Only the result of flaky.mjs can be saved by now.
-      await poll(() => readdirSync(path.join(scratch, 'progress')).join()).match(/\.json$/);
+      await poll(() => run.errors).match(report);
     } finally {
-      stopped.child.kill();
       writeFileSync(path.join(scratch, 'go'), '');
-      await stopped.closed;
+      await run.count;
     }
-    const resumed = startRun(scratch);
-    await resumed.closed;
-    assert.match(resumed.output, /^1 passed, 2 failed$/m);
-    assert.equal(resumed.output.match(/✖ fails early \(.*waiting\.mjs/g).length, 1);
-    assert.equal(readFileSync(path.join(scratch, 'runs'), 'utf8'), 'x');
+    const { passed, failed, reports, timings } = await run.count;
+    assert.deepEqual([passed, failed, run.errors.match(/✖/g).length], [1, 1, 1]);
+    assert.match(reports[0], report);
+    assert.deepEqual(
+      timings.map(({ name }) => name),
+      ['in one process: waits', 'keys: fails'],
+    );
+  }));
+
+/** Files in which no assertion fails, each with what its report must say. */
+const UNSOUND = {
+  skipped: [`it.skip('a', () => {});`, /was skipped/],
+  suite: [`it('a', () => {}); describe.skip('b', () => {});`, /was skipped/],
+  todo: [`it.todo('a');`, /was skipped/],
+  empty: ['', /ran no test/],
+  hollow: [`describe('a', () => {});`, /ran no test/],
+  exits: [`it('a', () => {}); it('b', () => new Promise(() => setTimeout(process.exit, 20, 0)));`, /ended early/],
+  crashes: [`throw new Error('while loading');`, /Error: while loading/],
+  late: [`it('a', () => { setTimeout(() => { throw new Error('too late'); }, 20); });`, /too late/],
+  hook: [`it('a', () => {}); after(() => { throw new Error('in the hook'); });`, /in the hook/],
+};
+
+test('a skipped test fails, and so does a file that crashes, exits early or has no test', () =>
+  inScratch(async (scratch) => {
+    const sources = Object.fromEntries(Object.entries(UNSOUND).map(([name, [code]]) => [name, code]));
+    const { failed, reports } = await startRun(scratch, { ...sources, sound: `it('a', () => {});` }).count;
+    for (const [name, [, expected]] of Object.entries(UNSOUND))
+      assert.match(reports.find((report) => report.includes(`${name}.mjs`)) ?? `${name} has passed`, expected);
+    assert.equal(failed, Object.keys(UNSOUND).length);
   }));

@@ -1,7 +1,6 @@
 // The queues of the build and of the tests, and the summary of a test run.
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
@@ -9,7 +8,7 @@ import { workQueue } from '../../xtask/build/queue.mjs';
 import { PARTS } from '../../xtask/test/parts.mjs';
 import { runQueue } from '../../xtask/test/queue.mjs';
 import { JOBS } from '../../xtask/test/release-jobs.mjs';
-import { countLibtest, countTap, slowest, sum, summary } from '../../xtask/test/results.mjs';
+import { countLibtest, slowest, sum, summary } from '../../xtask/test/results.mjs';
 
 test('a requested job goes first', async () => {
   const order = [];
@@ -42,7 +41,7 @@ test('after a failure the later jobs fail without running', async () => {
 });
 
 test('a part that did not run is not reported as passed', () => {
-  const of = (count) => summary([{ name: 'fuzz', count, time: '1 s' }], ['hosts']);
+  const of = (count) => summary([{ name: 'fuzz', count }], ['hosts']);
   assert.equal(of({ passed: 3, failed: 0 }).status, 0);
   assert.match(of({ passed: 3, failed: 0 }).text, /^not run: hosts$/m);
   for (const count of [
@@ -76,25 +75,19 @@ test('a free slot takes the first job that is ready and whose lock is free', asy
   await done;
 });
 
-test('the slowest tests are listed across parts, without their suites', () => {
-  const tap = '# Subtest: links\n    # Subtest: firefox\n      duration_ms: 1500.2\n  duration_ms: 9000\n';
+test('the slowest tests are listed across parts', () => {
   const libtest = 'test a::quick ... ok <0.100s>\ntest a::slow ... ok <2.000s>\n';
   const text = slowest([
-    { name: 'e2e', count: countTap(tap, 0) },
+    { name: 'e2e', count: { timings: [{ name: 'links: firefox', ms: 1500.2 }] } },
     { name: 'rust', count: countLibtest(libtest, 0) },
   ]);
   assert.equal(text.replace(/ +/g, ' '), ' 2.0 s rust a::slow\n 1.5 s e2e links: firefox\n 0.1 s rust a::quick\n');
 });
 
 test('a failed test’s report is kept for the end of the run', () => {
-  const program = `const { describe, it } = require('node:test');
-    describe('keys', () => { it('passes', () => {}); it('fails', () => { throw new Error('one\\n...\\ntwo'); }); });`;
-  const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
-  const tap = spawnSync(process.execPath, ['--test-reporter=tap', '--eval', program], { encoding: 'utf8', env }).stdout;
   const libtest = 'failures:\n\n---- a stdout ----\nleft: 1\n---- b stdout ----\nleft: 2\nfailures:\n    a\n    b\n';
-  const [first, ...others] = sum([countTap(tap, 1), countLibtest(libtest, 1)]).reports;
-  assert.match(first, /^ *not ok 2 - fails.*one.*two.*stack:/s);
-  assert.deepEqual(others, ['in: keys', '---- a stdout ----\nleft: 1\n', '---- b stdout ----\nleft: 2\n']);
+  const { reports } = sum([{ passed: 0, failed: 1, reports: ['keys'] }, countLibtest(libtest, 1)]);
+  assert.deepEqual(reports, ['keys', '---- a stdout ----\nleft: 1\n', '---- b stdout ----\nleft: 2\n']);
 });
 
 test('an ignored test fails a run unless another run has it', () => {

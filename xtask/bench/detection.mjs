@@ -11,7 +11,6 @@ import path from 'node:path';
 import { commandLine, targetFolder } from '../build/cargo.mjs';
 import { LAUNCHER, buildProgram } from '../build/program.mjs';
 import { ROOT, Stop, inParallel, printFailure, run, say, seconds } from '../shell.mjs';
-import { resumable } from '../test/progress.mjs';
 
 /** @typedef {import('./index.mjs').Row} Row */
 /** @typedef {{protocol: string, code: string, rule?: string}} Subject  without a rule, the correct version */
@@ -78,7 +77,7 @@ export async function detectionRows(seed) {
   /** @type {Row[]} */
   const rows = [];
   await inParallel([...subjects().entries()], availableParallelism(), async ([index, subject]) => {
-    const row = await resumable(`detection ${index}`, () => search(subject, seed, folder));
+    const row = await search(subject, seed, folder);
     if (!row.holds) printFailure(`${row.what}: ${row.measured}`);
     rows[index] = row;
   });

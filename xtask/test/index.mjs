@@ -6,10 +6,10 @@ import { Stop, collected, heading, say, seconds } from '../shell.mjs';
 import { isPath, testFilesIn } from './files.mjs';
 import { prepare } from './needs.mjs';
 import { PARTS, partsAt, publicDataPart, quickParts } from './parts.mjs';
-import { resumable, savedResult, startProgress } from './progress.mjs';
 import { runQueue } from './queue.mjs';
 import { slowest, summary } from './results.mjs';
 import { runsLong } from './tier.mjs';
+import { measured, timeTable } from './times.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
 /** @typedef {import('./parts.mjs').Tier} Tier */
@@ -24,7 +24,7 @@ const rows = Object.entries(PARTS).map(
 export const help = `\nParts, with their tiers. A named part or file runs its tests of both tiers.\n${rows.join('')}`;
 
 /** @param {import('../main.mjs').Arguments} args */
-export async function main({ values: { quick, long, ci, public: folder, tarball, resume }, positionals }) {
+export async function main({ values: { quick, long, ci, public: folder, tarball }, positionals }) {
   if ([quick, long, ci].filter(Boolean).length > 1) throw new Stop('Choose one of --quick, --long and --ci.');
   /** @type {Tier | undefined} */
   let tier;
@@ -42,7 +42,6 @@ export async function main({ values: { quick, long, ci, public: folder, tarball,
   if (folder) parts['public'] = publicDataPart(folder);
 
   await ensureRust();
-  await startProgress([...Object.keys(parts), ...positionals], { isResumed: Boolean(resume) });
   const notRun = areFiles ? ['the other files (npm test)'] : leftOut(parts, tier);
   return runParts(parts, { notRun, tarball, mode: areFiles ? 'edit' : 'test' });
 }
@@ -57,13 +56,12 @@ export async function main({ values: { quick, long, ci, public: folder, tarball,
  */
 export async function runParts(parts, { notRun, tarball, mode }) {
   const began = Date.now();
-  const unfinished = Object.entries(parts).filter(([name]) => !savedResult(`part ${name}`));
-  const needs = unfinished.flatMap(([, part]) => needsOf(part));
+  const needs = Object.values(parts).flatMap(needsOf);
   const ready = await prepare(needs, { mode, givenTarball: tarball && path.resolve(tarball) });
   const isAlone = Object.keys(parts).length === 1;
   /** @type {import('./results.mjs').Result[]} */
-  const results = Object.keys(parts).flatMap((name) => savedResult(`part ${name}`) ?? []);
-  const jobs = unfinished.map(([name, part]) => ({
+  const results = [];
+  const jobs = Object.entries(parts).map(([name, part]) => ({
     ready: Promise.allSettled(needsOf(part).map(ready)),
     lock: part.lock,
     async run() {
@@ -76,6 +74,8 @@ export async function runParts(parts, { notRun, tarball, mode }) {
   const slow = slowest(results);
   if (slow) heading('The slowest tests');
   process.stdout.write(slow);
+  heading('Parts and build steps');
+  process.stdout.write(timeTable());
   // A part's own output may be thousands of lines back, and a CI service may keep only the end.
   const reports = results.flatMap(({ count }) => count.reports ?? []);
   if (reports.length > 0) heading('The failed tests');
@@ -132,25 +132,20 @@ function leftOut(parts, tier) {
 }
 
 /**
- * Runs one part. A `Stop` counts as one failure, and the next part still runs. It is no test's result, so a resumed run
- * starts that part again.
+ * Runs one part. A `Stop` counts as one failure, and the next part still runs.
  * @param {string} name
  * @param {Part} part
  * @param {Ready} ready
  * @returns {Promise<import('./results.mjs').Result>}
  */
 async function resultOf(name, part, ready) {
-  const began = Date.now();
   heading(part.title);
   try {
     await Promise.all(needsOf(part).map(ready));
-    return await resumable(`part ${name}`, async () => {
-      const count = await part.run(testFilesIn(part.folders ?? []));
-      return { name, count, time: seconds(began) };
-    });
+    return { name, count: await measured(name, () => part.run(testFilesIn(part.folders ?? []))) };
   } catch (error) {
     if (!(error instanceof Stop)) throw error;
     say(`This part failed: ${error.message.trimEnd()}`);
-    return { name, count: { passed: 0, failed: 1 }, time: seconds(began) };
+    return { name, count: { passed: 0, failed: 1 } };
   }
 }

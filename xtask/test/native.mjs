@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT_PACKAGE, TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
 import { ROOT, Stop, must, printFailure, run } from '../shell.mjs';
-import { resumable } from './progress.mjs';
 import { countExit, countLibtest, sum } from './results.mjs';
 import { runsLong, runsShort } from './tier.mjs';
 
@@ -67,7 +66,7 @@ export async function nativeTests() {
   const longPrograms = [...programs.filter((name) => !SHORT_PROGRAMS.includes(name)), 'shared_build'];
   const ofBoth = [['--lib'], ...SHORT_PROGRAMS.map((name) => ['--test', name])];
   const ofLong = runsLong() ? [['--bins', '--examples'], ...longPrograms.map((name) => ['--test', name])] : [];
-  // Together, so that they compile in parallel. Each then runs by itself, and a resumed run need not repeat it.
+  // Together, so that they compile in parallel.
   const build = [...CARGO_TEST, '--no-run', ...TEST_FEATURES, ...ofBoth.flat(), ...ofLong.flat()];
   await must('Compiling the native tests', 'cargo', build, { env: UNOPTIMISED });
 
@@ -80,7 +79,7 @@ export async function nativeTests() {
     runs.push([...ROOT_PACKAGE, '--package', 'own-protocol', '--test', 'commands'], ['--doc']);
   }
   const counts = runsShort() ? [await writeNativeFrames()] : [];
-  for (const args of runs) counts.push(await resumable(args.join(' '), () => cargoTest([...TEST_FEATURES, ...args])));
+  for (const args of runs) counts.push(await cargoTest([...TEST_FEATURES, ...args]));
   return sum(counts);
 }
 

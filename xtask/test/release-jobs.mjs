@@ -4,7 +4,6 @@ import { randomInt } from 'node:crypto';
 import { ensureRust } from '../setup.mjs';
 import { Stop, say } from '../shell.mjs';
 import { chosenParts, runParts } from './index.mjs';
-import { startProgress } from './progress.mjs';
 
 /** The parts of each job. Those that CI has too run with every case. @type {Record<string, string[]>} */
 export const JOBS = {
@@ -21,16 +20,14 @@ const rows = Object.entries(JOBS).map(([job, parts]) => `  ${job.padEnd(16)}${pa
 export const help = `\nJobs, with their parts. A part can be named in place of a job.\n${rows.join('')}`;
 
 /** @param {import('../main.mjs').Arguments} args */
-export async function main({ values: { tarball, resume, seed: given }, positionals }) {
+export async function main({ values: { tarball, seed: given }, positionals }) {
   if (positionals.length === 0) throw new Stop(`Name a job.${help}`);
   if (given !== undefined && (!/^\d+$/.test(given) || Number(given) >= SEED_END))
     throw new Stop(`Invalid seed "${given}": expected a whole number below ${SEED_END}.`);
   const parts = chosenParts(positionals.flatMap((name) => JOBS[name] ?? [name]));
   process.env['CONSENSUS_LAB_TESTS'] = 'all';
   await ensureRust();
-  const options = { isResumed: Boolean(resume), seed: given ?? String(randomInt(1, SEED_END)) };
-  const seed = await startProgress(Object.keys(parts), options);
-  if (given !== undefined && seed !== given) throw new Stop(`The run to resume has the seed ${seed}, not ${given}.`);
+  const seed = given ?? String(randomInt(1, SEED_END));
   Object.assign(process.env, { CONSENSUS_LAB_SEED: seed, PROPTEST_RNG_SEED: seed });
   const repeat = `To repeat this run: npm run test:release -- ${positionals.join(' ')} --seed ${seed}`;
   say(repeat);

@@ -10,7 +10,7 @@
  */
 
 /** @typedef {{name: string, ms: number}} Timing */
-/** @typedef {{name: string, count: Count, time: string}} Result  of one part */
+/** @typedef {{name: string, count: Count}} Result  of one part */
 
 const SLOWEST_SHOWN = 15;
 
@@ -33,42 +33,6 @@ export function countLibtest(output, status, { mayIgnore = false } = {}) {
   const timings = timed.map(([, name = '', s]) => ({ name, ms: Number(s) * 1000 }));
   const reports = output.match(/^---- .* stdout ----$[\s\S]*?(?=^---- .* stdout ----$|^failures:$)/gm) ?? [];
   return { passed, failed: failed === 0 && status !== 0 ? 1 : failed, timings, reports };
-}
-
-/**
- * Reads the summary of Node's TAP reporter. A skipped or unfinished test counts as failed.
- * @param {string} tap
- * @param {number} status
- * @returns {Count}
- */
-export function countTap(tap, status) {
-  const number = (/** @type {string} */ word) => Number(new RegExp(`^# ${word} (\\d+)$`, 'm').exec(tap)?.[1] ?? 0);
-  const failed = number('fail') + number('cancelled') + number('skipped') + number('todo');
-  const details = { timings: tapTimings(tap), reports: tapReports(tap) };
-  return { passed: number('pass'), failed: failed === 0 && status !== 0 ? 1 : failed, ...details };
-}
-
-/** The entry of each failed test, with its error and stack. Of its suites, only the names. @param {string} tap */
-function tapReports(tap) {
-  return [...tap.matchAll(/^( *)not ok \d+ - (.*)$[\s\S]*?^\1 {2}\.\.\.$/gm)].map(([entry, , name]) =>
-    entry.includes("failureType: 'subtestsFailed'") ? `in: ${name}` : entry,
-  );
-}
-
-/** The time of each innermost test, named after its suite and itself. @param {string} tap @returns {Timing[]} */
-function tapTimings(tap) {
-  const timings = [];
-  /** @type {string[]} */
-  const open = [];
-  let isInnermost = false;
-  for (const [, name, ms] of tap.matchAll(/^ *(?:# Subtest: (.*)|duration_ms: ([\d.]+))$/gm)) {
-    if (name === undefined) {
-      if (isInnermost) timings.push({ name: open.slice(-2).join(': '), ms: Number(ms) });
-      open.pop();
-    } else open.push(name);
-    isInnermost = name !== undefined;
-  }
-  return timings;
 }
 
 /** The slowest tests of a run, a line each. @param {Result[]} results */
@@ -105,8 +69,8 @@ export function summary(results, leftOut) {
     const isEmpty = count.passed + count.failed === 0 && !count.notRun;
     return { ...rest, count: isEmpty ? { ...count, notRun: 'it found no tests' } : count };
   });
-  const lines = checked.map(({ name, count: { passed, failed, notRun }, time }) => {
-    const ran = `${String(passed).padStart(5)} passed ${String(failed).padStart(3)} failed ${time.padStart(9)}`;
+  const lines = checked.map(({ name, count: { passed, failed, notRun } }) => {
+    const ran = `${String(passed).padStart(5)} passed ${String(failed).padStart(3)} failed`;
     if (passed + failed === 0) return `${name.padEnd(12)} not run: ${notRun}`;
     return `${name.padEnd(12)} ${ran}${notRun ? `; partly not run: ${notRun}` : ''}`;
   });

@@ -26,7 +26,7 @@ export const MANIFEST = JSON.parse(manifestOf(JSON.parse(readFileSync(path.join(
 const OUR_VARIABLES = [
   /^npm_(?!config_(registry|cache)$)/,
   /^(INIT_CWD|NODE_TEST_CONTEXT|CARGO_TARGET_DIR)$/,
-  /^CONSENSUS_LAB_(TESTS|PROGRESS)$/,
+  /^CONSENSUS_LAB_TESTS$/,
 ];
 
 /** A user's shell, which has none of those. */

@@ -9,8 +9,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inspect } from 'node:util';
-import { resumable } from '../../../xtask/test/progress.mjs';
 import { isFull, runsLong, runsShort } from '../../../xtask/test/tier.mjs';
 import { BROWSER_NAMES, FRAME_RATE, UNWATCHED, findHeadlessShell, launch } from '../../../xtask/test/browsers.mjs';
 import { resolve, serve } from '../../../xtask/serve.mjs';
@@ -81,10 +79,7 @@ const browsers = [];
  */
 const idle = { chromium: [], shell: [], firefox: [] };
 
-/** How many tests have had each name. @type {Map<string, number>} */
-const occurrences = new Map();
-
-// Puppeteer would only close the browsers, and the remaining tests would be saved as failed.
+// Puppeteer would only close the browsers, and the remaining tests would run on and fail.
 for (const signal of ['SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1));
 
 after(async () => {
@@ -142,32 +137,9 @@ function register(
   describe(name, { concurrency: names.length }, () => {
     for (const browserName of names) {
       const program = browserName === 'chromium' && !needsFullBrowser && findHeadlessShell() ? 'shell' : browserName;
-      const id = `${name} in ${program}`;
-      const occurrence = (occurrences.get(id) ?? 0) + 1;
-      occurrences.set(id, occurrence);
-      it(program, { timeout: TEST_HANG_MS + takesMs }, ({ signal }) =>
-        once(`${id} ${occurrence}`, name, () => play(program, body, allowed, signal)),
-      );
+      it(program, { timeout: TEST_HANG_MS + takesMs }, ({ signal }) => play(program, body, allowed, signal));
     }
   });
-}
-
-/**
- * Runs a test, unless it has ended in the run that this one resumes. Then it has the same result.
- * @param {string} id
- * @param {string} name
- * @param {() => Promise<void>} test
- */
-async function once(id, name, test) {
-  const { failure } = await resumable(id, async () => {
-    try {
-      await test();
-      return {};
-    } catch (error) {
-      return { failure: inspect(error) };
-    }
-  });
-  if (failure) throw Object.assign(new Error(`${name}\n${failure}`), { stack: `${name}\n${failure}` });
 }
 
 /**
