@@ -61,8 +61,21 @@ const TEST_HANG_MS = 2 * HANG_MS;
 /** Browsers request a favicon even if the page has none. */
 const FAVICON = /favicon\.ico/;
 
+/**
+ * A test's page lives for seconds, so most of what V8 would optimise hardly runs again. With these thresholds, eight to
+ * ten times the defaults, only hot code such as a search is optimised.
+ */
+const LATE_TIERING = [
+  '--wasm-tiering-budget=100000000',
+  '--invocation-count-for-maglev=4000',
+  '--invocation-count-for-maglev-osr=1000',
+  '--invocation-count-for-turbofan=30000',
+];
+
+const FULL_FLAGS = [...UNWATCHED.chromium.args, `--js-flags=${LATE_TIERING.join(' ')}`];
+
 /** Without memory for tiles, a page is laid out and painted, but not rasterised. No test reads its pixels. */
-const SHELL_FLAGS = [...UNWATCHED.chromium.args, '--force-gpu-mem-available-mb=0'];
+const SHELL_FLAGS = [...FULL_FLAGS, '--force-gpu-mem-available-mb=0'];
 
 /** Delays every script and style, to expose a test that does not wait for code that is loaded on first use. */
 const LATENCY_MS = Number(process.env['CONSENSUS_LAB_LATENCY_MS'] ?? 0);
@@ -243,7 +256,10 @@ async function started(name, isShell) {
   const browser = await launch(name, {
     // The server sees every request anyway, and Firefox's network events add a fifth to a page's cost.
     networkEnabled: false,
+    // No test listens to DevTools' audits.
+    issuesEnabled: false,
     ...UNWATCHED[name],
+    ...(name === 'chromium' && { args: FULL_FLAGS }),
     ...(isShell && { executablePath: findHeadlessShell(), headless: 'shell', args: SHELL_FLAGS }),
   });
   browsers.push(browser);
