@@ -120,8 +120,9 @@ impl Run {
             RunChange::Record { text } => lab.record(&text).map_err(refusal)?,
             RunChange::AddFrames { text } => {
                 lab.add_frames(&composed(&text)).map_err(refusal)?;
-                // They may have brought new columns.
+                // They may have brought new columns, which the fingerprints of earlier frames cover too.
                 self.cards = CardBuilder::new(lab);
+                self.trails = Trails::default();
             }
             RunChange::Notice { text } => lab.notice(&text),
             RunChange::RunAhead => lab.run_ahead(),

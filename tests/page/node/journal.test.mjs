@@ -1,11 +1,9 @@
 // Replaying a journal restores the same branches, as far as its actions can be repeated.
-//
-// Needs: raft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { prepareTrail, replay, runTo, withJournal } from '../../../www/lab/run/saved/journal.js';
-import { openRaft } from '../../support/core.mjs';
+import { openLab, openRaft } from '../../support/core.mjs';
 
 const SCRIPT = 'nodes b c d\nrun 60s\n';
 const ALIVE = new AbortController().signal;
@@ -217,4 +215,14 @@ test('trails that are begun before and after a run has grown are both finished',
   await grow();
   await Promise.all([early, prepareTrail({ ...real, trail })]);
   assert.notEqual(real.trail(0, real.status().frames, 0), null);
+});
+
+test('frames that bring a new column change the fingerprints of the earlier ones, as in a reopened run', async () => {
+  const first = '{"nodes": {"a": {"x": 1}}}\n{"nodes": {"a": {"x": 2}}}\n';
+  const added = '{"nodes": {"a": {"y": 3}}}\n';
+  const trailOf = (lab) => lab.trail(0, lab.status().frames);
+  const grown = await openLab(first);
+  trailOf(grown);
+  grown.addFrames(added);
+  assert.deepEqual(trailOf(grown), trailOf(await openLab(first + added)));
 });
