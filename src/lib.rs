@@ -65,7 +65,12 @@
 //! | `raft`, `watercraft`, `itchain`, `pocket` | that protocol. By itself, it compiles neither the simulator nor the checker |
 //! | `lab` | [`scenario`], [`lab`] and [`export_wasm!`] |
 //! | `protocols` | `lab` and all protocols, also over sockets |
+//! | `trace` | [`lab::open`] accepts traces too |
 //! | `program` | `lab` and the command line |
+//! | `jit` | Wasmtime, with which the command line compiles wasm plug-ins |
+//! | `bindings` | the JavaScript classes `Core` and `Step`, in a build for the browser |
+//!
+//! `protocols`, `program` and `bindings` are on by default.
 
 #![forbid(unsafe_code)]
 #![warn(clippy::unwrap_used)]
@@ -73,7 +78,6 @@
 
 #[cfg(feature = "lab")]
 pub mod lab;
-pub mod protocol;
 #[cfg(feature = "lab")]
 pub mod scenario;
 
@@ -100,6 +104,19 @@ pub mod view {
         RoundTrips, RunView, SearchStart, SequenceEntry, Sheet, SheetColumn, SheetRow, SheetRows, TimerFormat, ToArg,
         Transit, TreeNode, Warning, Workload, count_of, list_of, say,
     };
+}
+
+/// The built-in protocols, and the registry of those that this build's features include.
+pub mod protocol {
+    #[cfg(feature = "itchain")]
+    pub use consensus_lab_protocols::itchain;
+    #[cfg(feature = "pocket")]
+    pub use consensus_lab_protocols::pocket;
+    #[cfg(feature = "raft")]
+    pub use consensus_lab_protocols::raft;
+    #[cfg(feature = "watercraft")]
+    pub use consensus_lab_protocols::watercraft;
+    pub use consensus_lab_protocols::{MODULES, Module, Transport, registry};
 }
 
 /// Maps and sets that iterate and hash in the same way on every platform.
@@ -132,8 +149,13 @@ macro_rules! export_wasm {
     ($registry:path) => {};
 }
 
-#[cfg(all(feature = "lab", target_arch = "wasm32", target_os = "unknown"))]
-mod exports;
-#[cfg(all(feature = "lab", target_arch = "wasm32", target_os = "unknown"))]
-#[allow(unused_imports, reason = "a build without a protocol exports nothing")]
-pub use exports::*;
+/// What `wasm-pack build` exports: a core that runs scripts, and one node's step function.
+#[cfg(all(feature = "bindings", target_arch = "wasm32", target_os = "unknown"))]
+pub mod wasm {
+    use consensus_lab_protocols::{registry, start_step};
+    use consensus_lab_wasm::support::*;
+
+    consensus_lab_wasm::export_core!(registry(), lab::open_with, true);
+    consensus_lab_wasm::export_node!(registry());
+    consensus_lab_wasm::export_step!(start_step);
+}

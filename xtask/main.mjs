@@ -24,7 +24,7 @@ const COMMANDS = {
   start: {
     about: 'Serve the lab page, and build what is stale',
     options: { 'port N': 'default 8080; 0 takes any free port' },
-    load: () => import('./start/index.mjs'),
+    load: () => import('./start.mjs'),
   },
   build: {
     about: 'Build the npm package in pkg/',

@@ -77,8 +77,8 @@ jobs:
           cache: dist
       - run: npm run build
       - run: npm pack ./pkg
-      # These parts need the compiler's files too.
-      - run: npm test -- modules checkout
+      # This part needs the compiler's files too.
+      - run: npm test -- checkout
       - uses: actions/upload-artifact@v7
         with:
           name: tarball
@@ -107,7 +107,7 @@ jobs:
           - name: browsers
             parts: e2e webkit
           - name: package
-            parts: types handbook node upgrades go package
+            parts: types node upgrades go package
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:

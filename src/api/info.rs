@@ -110,13 +110,6 @@ impl ProtocolInfo {
             search_starts: P::search_starts(),
             facts: P::FACTS,
             workload: P::WORKLOAD,
-            ..Self::without_searches::<P>()
-        }
-    }
-
-    /// Leaves out what only a search reads.
-    pub(crate) fn without_searches<P: Describe>() -> Self {
-        Self {
             relations: P::relations()
                 .iter()
                 .map(|one| ItemInfo { id: one.id, title: one.title, help: one.help })
@@ -127,7 +120,7 @@ impl ProtocolInfo {
         }
     }
 
-    /// Only what scripts can name. The tables that it leaves out point to code, which then need not be linked.
+    /// Only what scripts can name. The tables that it leaves out point to code, which then need not be compiled.
     pub(crate) fn vocabulary<P: Describe>() -> Self {
         let params = P::Params::default();
         Self {

@@ -28,10 +28,10 @@ impl Transport {
     }
 }
 
-/// A protocol over a transport. Each built-in one has its own wasm module and Cargo feature.
+/// A protocol over a transport.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Module {
-    /// The name of the module and of the feature: `"raft"`, `"raft-sockets"`.
+    /// The name of the module: `"raft"`, `"raft-sockets"`.
     pub key: &'static str,
     /// The protocol's name in scripts.
     pub protocol: &'static str,

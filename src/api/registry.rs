@@ -14,9 +14,6 @@ use crate::view::{Describe, Fields};
 pub type WriteCall = fn(&RemoteCall<Erased>) -> Vec<u8>;
 
 /// One module of a [`Registry`].
-///
-/// The linker cannot drop code that a registration points to, so each constructor leaves out what some wasm module has
-/// no use for. Use [`of`](Self::of) unless size matters.
 #[derive(Clone)]
 pub struct Registration {
     module: &'static Module,
@@ -38,12 +35,7 @@ impl Registration {
         Self::with_info::<P>(module, ProtocolInfo::of::<P>())
     }
 
-    /// A protocol that runs scripts, but is never searched. Its start states and its workload are not linked.
-    pub fn without_searches<P: Describe>(module: &'static Module) -> Self {
-        Self::with_info::<P>(module, ProtocolInfo::without_searches::<P>())
-    }
-
-    /// A protocol whose nodes cannot run in workers. No serialization code is linked.
+    /// A protocol whose nodes cannot run in workers. A test that needs no more compiles sooner with it.
     pub fn local<P: Describe>(module: &'static Module) -> Self {
         let info = Some(Arc::new(ProtocolInfo::of::<P>()));
         Self { info, protocol: Some(erased::erase::<P>()), ..Self::absent(module) }

@@ -14,7 +14,7 @@ export const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
  */
 /**
  * What wasm/protocols.js exports.
- * @typedef {{protocols: {key: string, transport: string, card: {key: string}}[], plugins: {key: string}[]}} Modules
+ * @typedef {{protocols: {card: {key: string}}[], plugins: {key: string}[]}} Modules
  */
 
 const START_TAG = /<consensus-lab(?=[\s/>])/i;
@@ -32,14 +32,16 @@ const OPEN_ENDED = ['tour', 'hash', 'core'];
 
 /** The files of every lab that opens, without the other ways to load the element. */
 const LAB = ['!(only-*|consensus-lab|consensus_lab*|viewer|plugin-host).js', 'runtime/node-worker.js', '*.txt'];
-const CHECKER = ['checker/core.js', 'checker/*.wasm'];
-const PLUGINS = ['plugin-host.js', 'plugin{,-tools}/{glue.js,*.wasm,LICENSE-*}', 'runtime/plugin/*.wasm'];
+/** It explains failures, and runs every protocol that has no smaller module. */
+const LAB_MODULE = 'wasm/lab/*.wasm';
+const RAFT = '{wasm,runtime}/raft/*.wasm';
+const PLUGINS = ['plugin-host.js', 'wasm/lab/glue.js', LAB_MODULE, 'plugin/{quickjs.wasm,LICENSE-*}'];
 /** The lists that lead from a lab's rules to the library. */
 export const LISTS = { results: 'rule-results.json', lessons: 'lessons.json' };
 export const SCENARIO_LIST = 'scenarios.json';
 const LIBRARY = ['viewer.js', SCENARIO_LIST, ...Object.values(LISTS), 'scenarios/*/*.txt', 'stories/*/*.json'];
 /** @type {Needs} */
-const EVERYTHING = { patterns: [...LAB, ...CHECKER, ...PLUGINS, ...LIBRARY, '{wasm,runtime}/*/*.wasm'] };
+const EVERYTHING = { patterns: [...LAB, ...PLUGINS, ...LIBRARY, '{wasm,runtime}/*/*.wasm'] };
 
 /** What shows a built figure with its controls. @returns {string[]} */
 export function figureFiles() {
@@ -67,40 +69,34 @@ export function needsOfPage(page, site, modules) {
     const isPlainFigure = content.includes('lab-controls') && pairs.every(([name = '']) => OF_FIGURES.includes(name));
     if (isPlainFigure && attributes['controls'] === 'none') return { patterns: [] };
     if (OPEN_ENDED.some((name) => name in attributes)) return EVERYTHING;
-    const { src, scenario, transport } = attributes;
-    const given = { transport, hasPlugin: 'plugin' in attributes || INLINE_PLUGIN.test(content) };
+    const { src, scenario } = attributes;
+    const hasPlugin = 'plugin' in attributes || INLINE_PLUGIN.test(content);
     const inline = INLINE_SCRIPT.exec(content)?.[1]?.replace(/&#(10|xa);/gi, '\n');
-    if (inline !== undefined) return needsOfScript(inline, given, modules);
-    if (src) return needsOfScript(textOf(filesAt(src, page.file, site)), given, modules);
+    if (inline !== undefined) return needsOfScript(inline, hasPlugin, modules);
+    if (src) return needsOfScript(textOf(filesAt(src, page.file, site)), hasPlugin, modules);
     if (!scenario || !/^[\w-]+\/[\w-]+$/.test(scenario)) return EVERYTHING;
     const file = `scenarios/${scenario}.txt`;
-    const needs = needsOfScript(textOf([path.join(PACKAGE, file)]), given, modules);
+    const needs = needsOfScript(textOf([path.join(PACKAGE, file)]), hasPlugin, modules);
     return { ...needs, patterns: [...needs.patterns, file, `stories/${scenario}.json`, 'viewer.js'] };
   });
 }
 
 /**
  * @param {string} script
- * @param {{transport: string | undefined, hasPlugin: boolean}} given  by its element
+ * @param {boolean} hasPlugin  its element has one
  * @param {Modules} modules
  * @returns {Needs}
  */
-function needsOfScript(script, { transport, hasPlugin }, { protocols, plugins }) {
-  const wordAfter = (/** @type {string} */ head) =>
-    new RegExp(`^[ \\t]*${head}[ \\t]+([\\w-]+)`, 'm').exec(script)?.[1];
-  const protocol = wordAfter('protocol');
+function needsOfScript(script, hasPlugin, { protocols, plugins }) {
+  const protocol = /^[ \t]*protocol[ \t]+([\w-]+)/m.exec(script)?.[1];
   if (/^\s*[[{]/.test(script)) return { patterns: [...LAB, 'wasm/trace/*.wasm'] };
   // Each story of a lesson may have another protocol.
   if (protocol === undefined || /^[ \t]*story\b/m.test(script)) return EVERYTHING;
-  const own = protocols.filter(({ card }) => card.key === protocol);
-  if (own.length === 0) {
+  if (protocols.every(({ card }) => card.key !== protocol)) {
     const isPlugin = hasPlugin || plugins.some(({ key }) => key === protocol);
     return isPlugin ? { protocol, patterns: [...LAB, ...PLUGINS] } : EVERYTHING;
   }
-  // The core of the script's own transport applies the attribute `rules`, even if the element names another.
-  const words = [wordAfter('transport'), ...(transport ? [transport] : [])];
-  const keys = words.map((word) => (own.find((core) => core.transport === word) ?? own[0])?.key);
-  return { protocol, patterns: [...LAB, ...CHECKER, ...keys.map((key) => `{wasm,runtime}/${key}/*.wasm`)] };
+  return { protocol, patterns: [...LAB, LAB_MODULE, ...(protocol === 'raft' ? [RAFT] : [])] };
 }
 
 /**

@@ -4,13 +4,11 @@
 use std::sync::Arc;
 
 use crate::failure::{Failure, FailureKind};
-use crate::inspector::Inspect;
 use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX, LOAD_FUEL_PER_BYTE, SOURCE_BYTES_MAX};
 use crate::meter::{self, Linkage};
-use crate::rehearsal::Rehearse;
 use crate::runtime::{Compiled, Instance};
 use crate::source_map::SourceMap;
-use crate::walks::{TrustedEngine, Walk};
+use crate::walks::TrustedEngine;
 use crate::wasi::Host;
 use crate::wire;
 
@@ -30,11 +28,8 @@ pub struct Program {
     pub map: Option<Arc<SourceMap>>,
     /// JavaScript that runs before the prelude; empty except in an inspector, a rehearsal or a walker.
     pub extension: &'static str,
-    pub inspect: Option<Inspect>,
-    pub walk: Option<Walk>,
     /// Where random walks run instead of in the sandbox.
     pub trusted: Option<TrustedEngine>,
-    pub rehearse: Option<Rehearse>,
     pub linkage: Arc<Linkage>,
     /// The host of a WASI program, which has its module.
     pub wasi: Option<Arc<dyn Host>>,

@@ -6,15 +6,13 @@ use consensus_lab_api::node::fingerprint_of;
 
 use crate::failure::{Failure, FailureKind};
 use crate::guest::Program;
-use crate::inspector::{Inspect, inspect};
 use crate::limits::{MODULE_BYTES_MAX, SOURCE_BYTES_MAX};
 use crate::meter::{Plain, meter};
 use crate::plugin::Plugin;
-use crate::rehearsal::{self, Rehearse};
 use crate::runtime::{Compiled, Runtime};
 use crate::source_map::{self, ReadMap, SourceMap};
 use crate::text::plain;
-use crate::walks::{TrustedEngine, Walk, walker};
+use crate::walks::TrustedEngine;
 
 /// The npm package whose `quickjs.wasm` is the JavaScript engine.
 pub const QUICKJS_PACKAGE: &str = "quickjs-wasi@3.7.1";
@@ -22,7 +20,6 @@ pub const QUICKJS_PACKAGE: &str = "quickjs-wasi@3.7.1";
 const QUICKJS_FINGERPRINT: u64 = 0x5930_6c69_2216_898a;
 const NOT_CODE: &str = "expected wasm, or JavaScript in UTF-8";
 
-type LoadWasi = fn(&Loader, &[u8]) -> Result<Option<Program>, Failure>;
 type ReadEngine = Box<dyn Fn() -> Result<Vec<u8>, String> + Send + Sync>;
 
 /// Loads plug-ins. It prepares the JavaScript engine once, when the first one needs it.
@@ -31,11 +28,7 @@ pub struct Loader {
     /// `None` if JavaScript runs in the linked engine.
     read_engine: Option<ReadEngine>,
     engine: OnceLock<Result<Arc<dyn Compiled>, Failure>>,
-    load_wasi: Option<LoadWasi>,
-    inspect: Option<Inspect>,
-    walk: Option<Walk>,
     trusted: Option<TrustedEngine>,
-    rehearse: Option<Rehearse>,
 }
 
 impl Loader {
@@ -44,61 +37,29 @@ impl Loader {
         runtime: impl Runtime + 'static,
         read_engine: impl Fn() -> Result<Vec<u8>, String> + Send + Sync + 'static,
     ) -> Self {
-        Self::bare(Box::new(runtime), Some(Box::new(read_engine))).with_rehearsal().with_inspector()
+        Self::bare(Box::new(runtime), Some(Box::new(read_engine)))
     }
 
     fn bare(runtime: Box<dyn Runtime>, read_engine: Option<ReadEngine>) -> Self {
-        Self {
-            runtime,
-            read_engine,
-            engine: OnceLock::new(),
-            load_wasi: None,
-            inspect: None,
-            walk: None,
-            trusted: None,
-            rehearse: None,
-        }
-    }
-
-    fn with_rehearsal(self) -> Self {
-        Self { rehearse: Some(rehearsal::needs), ..self }
+        Self { runtime, read_engine, engine: OnceLock::new(), trusted: None }
     }
 
     /// A loader that needs no file: it runs JavaScript in the QuickJS that is linked into this crate.
     #[cfg(not(target_arch = "wasm32"))]
     pub fn with_linked_engine(runtime: impl Runtime + 'static) -> Self {
-        Self::bare(Box::new(runtime), None).with_rehearsal().with_inspector()
+        Self::bare(Box::new(runtime), None)
     }
 
     /// A loader for a host that has compiled the [`metered_engine`] itself, to share it between threads.
     pub fn with_engine(runtime: impl Runtime + 'static, engine: Arc<dyn Compiled>) -> Self {
-        Self::for_playing(runtime, engine).with_rehearsal()
-    }
-
-    /// The same for a module that never searches, which leaves the rehearsal out of its download.
-    pub fn for_playing(runtime: impl Runtime + 'static, engine: Arc<dyn Compiled>) -> Self {
         let read_engine: ReadEngine = Box::new(|| unreachable!("the engine is set"));
         Self { engine: OnceLock::from(Ok(engine)), ..Self::bare(Box::new(runtime), Some(read_engine)) }
-    }
-
-    /// Lets explanations show source lines, and searches walk inside the guest. Only a loader
-    /// [with its own engine](Self::with_engine) needs this call, so that a module that does neither leaves them out of its
-    /// download.
-    #[must_use]
-    pub fn with_inspector(self) -> Self {
-        Self { inspect: Some(inspect), walk: Some(walker), ..self }
     }
 
     /// Lets random walks run JavaScript outside the sandbox. Only the user can decide that.
     #[must_use]
     pub fn with_trusted_engine(self, engine: TrustedEngine) -> Self {
         Self { trusted: Some(engine), ..self }
-    }
-
-    /// Also loads WASI programs. A module that does not call this leaves their host out of its download.
-    #[must_use]
-    pub fn with_wasi(self) -> Self {
-        Self { load_wasi: Some(crate::wasi::load), ..self }
     }
 
     /// Loads a wasm module, or the source of a JavaScript module in UTF-8.
@@ -128,10 +89,7 @@ impl Loader {
         if code.len() > bytes_max {
             return Err(Failure::invalid(format!("the plug-in is larger than {} KiB", bytes_max >> 10)));
         }
-        let wasi = match self.load_wasi {
-            Some(load) if is_wasm => load(self, code)?,
-            _ => None,
-        };
+        let wasi = if is_wasm { crate::wasi::load(self, code)? } else { None };
         let program = if let Some(program) = wasi {
             program
         } else if is_wasm {
@@ -145,10 +103,7 @@ impl Loader {
                 module,
                 source: Some(source.into()),
                 map: map.clone(),
-                inspect: self.inspect,
-                walk: self.walk,
                 trusted: self.trusted,
-                rehearse: self.rehearse,
                 ..Program::default()
             }
         };

@@ -265,15 +265,11 @@ impl Loaded for Registered {
     }
 
     fn inspector(&self) -> Option<Box<dyn Inspector>> {
-        let plugin = self.code.0.as_ref()?;
-        let inspect = plugin.program().inspect?;
-        inspect(plugin)
+        crate::inspector::inspect(self.code.0.as_ref().filter(|plugin| plugin.program().source.is_some())?)
     }
 
     fn walker(&self) -> Option<Box<dyn Walker>> {
-        let plugin = self.code.0.as_ref()?;
-        let walk = plugin.program().walk?;
-        walk(plugin)
+        crate::walks::walker(self.code.0.as_ref().filter(|plugin| plugin.program().source.is_some())?)
     }
 
     fn serve_program(&self) {

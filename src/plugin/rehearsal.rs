@@ -32,9 +32,6 @@ pub enum Need {
     Value { field: String, json: String },
 }
 
-/// The type of [`needs`]. A module that never names that function leaves all of this out of its download.
-pub type Rehearse = fn(&Plugin) -> Vec<(&'static str, Need)>;
-
 /// Each need with the id of its property. Code that fails has none: the search reports that itself.
 pub fn needs(plugin: &Plugin) -> Vec<(&'static str, Need)> {
     let program = plugin.program();

@@ -9,7 +9,7 @@ use consensus_lab_api::node::{ClusterView, Sometimes};
 use crate::limits::LIST_LEN_MAX;
 use crate::plugin::Plugin;
 use crate::protocol::{Plugged, ask_check, failure_in};
-use crate::rehearsal::Need;
+use crate::rehearsal::{Need, needs};
 use crate::text::plain;
 use crate::wire::quoted;
 
@@ -42,7 +42,7 @@ pub fn conditions(plugin: &Plugin) -> Vec<Condition> {
             all.push(Condition { info, test: Test::Declared(index, title) });
         }
     }
-    for (property, need) in plugin.program().rehearse.map(|needs| needs(plugin)).unwrap_or_default() {
+    for (property, need) in needs(plugin) {
         let (title, json) = match need {
             Need::Field(field) => (format!("the field “{field}” exists"), quoted(&field) + ":"),
             Need::Watched(field) => (format!("watch passes on the field “{field}”"), quoted(&field) + ":"),

@@ -1,4 +1,4 @@
-//! Bindings for the model checker. It is a separate wasm module, loaded only when a search starts.
+//! Bindings for the model checker. A page that only shows a run of Raft does not load them.
 //!
 //! It takes an `Asked` object (see `www/lab/engine/messages.js`) and returns `Known` objects. Bad input throws an
 //! object with the fields of `Diagnostic`. ITF export and the chains of failures live here too, because viewing a run

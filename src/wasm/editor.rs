@@ -1,5 +1,4 @@
-//! Bindings for the script editor: diagnostics and completion, with the types of `www/lab/engine/messages.js`. This is
-//! a separate wasm module with the vocabulary of all protocols, so pages that only show runs never load it.
+//! Bindings for the script editor: diagnostics and completion, with the types of `www/lab/engine/messages.js`.
 
 /// Exports `diagnose` and `complete`.
 #[doc(hidden)]

@@ -23,6 +23,12 @@ macro_rules! export_core {
             lab::VERSION.to_owned()
         }
 
+        /// `{module, key, title, summary, transport, script}` of each protocol over each of its transports.
+        #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn protocols() -> Array {
+            protocols_of($registry)
+        }
+
         /// Every rule and parameter with which a script starts, for a link or a saved run to record.
         #[wasm_bindgen(js_name = settingsOf, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn settings_of(script: &str) -> Result<String, JsValue> {

@@ -1,5 +1,4 @@
-//! The figure renderer for the page's exports. It needs no protocol, so only the editor module has it, which the page
-//! loads on demand.
+//! The figure renderer for the page's exports.
 
 use consensus_lab_engine::lab::card::TableCard;
 use consensus_lab_engine::lab::figure::{Cards, Drawing, Section, Snapshot, Table};

@@ -14,7 +14,6 @@ mod exports;
 pub mod figure;
 mod node;
 mod object;
-mod plugin;
 mod run;
 mod session;
 pub mod step;
@@ -53,12 +52,6 @@ macro_rules! export_wasm {
             $crate::export_checker!(&registry());
             $crate::export_fault_search!(&registry());
             $crate::export_editor!(&registry());
-
-            /// `{key, title, summary, transport}` of each protocol over each of its transports.
-            #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
-            pub fn protocols() -> Array {
-                protocols_of(&registry())
-            }
         }
 
         fn __consensus_lab_registry() -> $crate::Registry {

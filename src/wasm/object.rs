@@ -81,14 +81,16 @@ pub fn set_field(object: &JsValue, name: &str, value: JsValue) {
     _ = Reflect::set(object, &name.into(), &value);
 }
 
-/// Lists a registry for a page, which has no list of the protocols of a module that it loads by URL.
+/// Lists the modules of a registry, each with its default script.
 pub fn protocols_of(registry: &crate::Registry) -> js_sys::Array {
     let entries = registry.summaries().into_iter().map(|summary| {
         object([
+            ("module", summary.module.key.into()),
             ("key", summary.module.protocol.into()),
             ("title", summary.title.into()),
             ("summary", summary.summary.into()),
             ("transport", summary.module.transport.word().into()),
+            ("script", summary.script().into()),
         ])
     });
     entries.collect()

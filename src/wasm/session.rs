@@ -56,7 +56,7 @@ macro_rules! export_session {
     };
 }
 
-/// Exports `FaultSearch`. It is in the checker's module, so that an embed does not have to load it.
+/// Exports `FaultSearch`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! export_fault_search {

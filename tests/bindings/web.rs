@@ -3,8 +3,7 @@
 #![cfg(target_arch = "wasm32")]
 
 use consensus_lab::node::fingerprint_of;
-use consensus_lab::wasm::{Core, edit_script, version};
-use consensus_lab::wasm_node::NodeHost;
+use consensus_lab::wasm::{Core, NodeHost, edit_script, version};
 use js_sys::Reflect;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};

@@ -2,23 +2,11 @@
 
 #![cfg(target_arch = "wasm32")]
 
-use consensus_lab::protocol::watercraft::WaterCraft;
+use consensus_lab::wasm::Step;
 use serde_json::json;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 
-use bindings::Step;
-
 wasm_bindgen_test_configure!(run_in_browser);
-
-mod bindings {
-    use consensus_lab_wasm::support::*;
-
-    fn start(_: &str, config: &str) -> Result<consensus_lab_wasm::step::Stepped, String> {
-        consensus_lab_wasm::step::start::<super::WaterCraft>(config, None)
-    }
-
-    consensus_lab_wasm::export_step!(start);
-}
 
 fn start(name: &str, contact: Option<&str>, disk: &[String]) -> Step {
     let config = json!({

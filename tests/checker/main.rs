@@ -76,7 +76,7 @@ fn fast<P: Model>(start: &Cursor<P>, question: Question<P>) -> Found {
 
 /// Compares with independently counted results. Each case gives the servers, terms, requests and timeouts, and the
 /// expected states, transitions and depth, each including the initial state. `CONSENSUS_LAB_STATES=10000000 cargo
-/// native-test --release --test checker mc_raft -- --ignored` also runs the large cases.
+/// test --release --test checker mc_raft -- --ignored` also runs the large cases.
 #[test]
 #[ignore = "slow: searches"]
 fn mc_raft_matches_the_known_state_counts() {

@@ -1,6 +1,5 @@
 // The plug-in that follows the handbook's page "The whole algorithm" line by line: it is correct, and needs each line.
 //
-// Needs: raft, plugin
 // Tier: long
 
 import assert from 'node:assert/strict';

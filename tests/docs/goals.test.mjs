@@ -1,6 +1,5 @@
 // Plays every goal with its own solution, and verifies its par with the model checker.
 //
-// Needs: raft, watercraft, itchain, pocket, checker
 // Tier: long
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,7 @@
 // The handbook's figures, links and generated pages.
 //
-// Needs: raft, watercraft, itchain, pocket, program
+// Needs: program
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -1,7 +1,6 @@
 // Makes every card of every lesson. Each has claims, names the invariant that it first violates, and a fix violates nothing.
 // tests/cli/lessons.rs checks the claims and the answers themselves.
 //
-// Needs: raft, watercraft, itchain, pocket, checker, plugin
 // Tier: long
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,7 @@
 // The README's story and the manual's example of `find` are what the program prints, and the install lines name this version.
 //
 // Needs: program
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

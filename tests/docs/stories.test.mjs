@@ -1,6 +1,5 @@
 // The stories that the library opens on: they work, “Break it” breaks them, and a search finds each topic.
 //
-// Needs: raft, watercraft, itchain, pocket, raft-sockets, itchain-sockets, plugin
 // Tier: long
 
 import assert from 'node:assert/strict';

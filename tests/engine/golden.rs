@@ -4,7 +4,7 @@
 //! After an intended change to the frames:
 //!
 //! ```sh
-//! CONSENSUS_LAB_UPDATE=1 cargo native-test --test engine golden:: -- --ignored
+//! CONSENSUS_LAB_UPDATE=1 cargo test --test engine golden:: -- --ignored
 //! git diff --stat tests/data/golden      # which runs changed
 //! ```
 //!
@@ -324,7 +324,7 @@ fn every_scenario_matches_its_golden_frames() {
     assert!(
         differences.is_empty(),
         "{} differences from tests/data/golden:\n{message}\nIf they are intended, run this and read the diff:\n\
-         {UPDATE}=1 cargo native-test --test engine golden:: -- --ignored",
+         {UPDATE}=1 cargo test --test engine golden:: -- --ignored",
         differences.len()
     );
     // This has to see every frame of every scenario too, so it shares these runs.

@@ -1,6 +1,6 @@
 //! The quick integration tests of the library; the others are in `tests/protocols` and `tests/checker`. One program links
 //! the engine only once.
-//! Select a module by name: `cargo native-test --test engine golden:: -- --ignored`.
+//! Select a module by name: `cargo test --test engine golden:: -- --ignored`.
 #![cfg(not(target_arch = "wasm32"))]
 
 #[path = "../support/built_in.rs"]

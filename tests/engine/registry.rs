@@ -37,6 +37,26 @@ fn typed_and_erased_runs_end_alike() {
 }
 
 #[test]
+fn every_module_is_found_by_its_key_and_has_its_protocol() {
+    let registry = protocol::registry();
+    assert_eq!(registry.summaries().iter().map(|summary| *summary.module).collect::<Vec<_>>(), protocol::MODULES);
+    for module in protocol::MODULES {
+        assert_eq!(registry.info(module.key).map(|info| info.key), Some(module.protocol), "{}", module.key);
+    }
+    assert!(registry.info("").is_none());
+}
+
+#[test]
+fn every_default_script_meets_its_verdict() {
+    use consensus_lab::scenario::{measure, read};
+    for summary in protocol::registry().summaries() {
+        let scenario = read(&summary.script()).unwrap();
+        let measured = measure(&scenario, scenario.seed.unwrap_or_default()).unwrap();
+        assert!(measured.is_as_declared, "{measured:#?}");
+    }
+}
+
+#[test]
 fn all_protocols_run_interleaved_on_one_thread() {
     let step = |lab: &mut Box<dyn Lab>| {
         lab.run(Limits { until_ms: u64::MAX, events_max: 1 }).unwrap();

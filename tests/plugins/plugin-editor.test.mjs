@@ -1,6 +1,5 @@
 // What the editor of plug-ins says after an edit and after a search, and the tests that it saves.
 //
-// Needs: raft, plugin, plugin-tools
 // Tier: long
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,4 @@
 // What the page shows of a plug-in that declares little: its client history, and the shapes of its messages.
-//
-// Needs: raft, plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // A plug-in that overflows the engine's own stack before it reaches the lab's limit, as it can in WebKit.
-//
-// Needs: raft, plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

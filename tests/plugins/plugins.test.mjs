@@ -1,6 +1,4 @@
 // Plug-ins on the real module: shipped ones, failures, and their code in links and saved runs.
-//
-// Needs: raft, editor, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

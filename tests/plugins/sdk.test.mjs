@@ -1,6 +1,6 @@
 // The Rust SDK, through its starter: compiled to wasm, and run by the command line.
 //
-// Needs: program, target
+// Needs: program
 // Tier: long
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,5 @@
 // The sources of a served plug-in: the places that texts name, and what `serve` does with sources.json.
 //
-// Needs: page
 // Tier: long
 
 import assert from 'node:assert/strict';

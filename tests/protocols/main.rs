@@ -1,5 +1,5 @@
 //! The library's random runs, which `npm run test:long` runs. They have typed copies of the simulator, which are slow
-//! to compile. Select a module by name: `cargo native-test --test protocols swarm:: -- --ignored`.
+//! to compile. Select a module by name: `cargo test --test protocols swarm:: -- --ignored`.
 #![cfg(not(target_arch = "wasm32"))]
 
 #[path = "../support/built_in.rs"]

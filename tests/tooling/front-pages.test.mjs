@@ -35,7 +35,7 @@ function rulesOf(crate) {
     .map((file) => path.basename(file, '.rs'));
 }
 
-for (const name of readdirSync(PROTOCOLS).filter((one) => path.extname(one) === '')) {
+for (const name of readdirSync(PROTOCOLS).filter((one) => existsSync(path.join(PROTOCOLS, one, 'lib.rs')))) {
   const crate = path.join(PROTOCOLS, name);
 
   test(`each row on the front page of ${name} names handlers that exist`, () => {

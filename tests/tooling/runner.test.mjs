@@ -6,8 +6,6 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { workspace } from '../../xtask/build/cargo.mjs';
-import { buildOrder } from '../../xtask/build/modules.mjs';
 import { inScratch } from '../../xtask/scratch.mjs';
 import { ROOT, must } from '../../xtask/shell.mjs';
 import { headerOf, testFilesIn } from '../../xtask/test/files.mjs';
@@ -15,7 +13,6 @@ import { withBases } from '../../xtask/test/needs.mjs';
 import { PARTS, partsAt } from '../../xtask/test/parts.mjs';
 import { poll } from '../support/poll.mjs';
 
-const MODULES = buildOrder(await workspace());
 const filesOf = (parts) => testFilesIn(parts.flatMap(({ folders }) => folders ?? []));
 
 test('every test file belongs to one part, and declares only needs that exist', async () => {
@@ -24,8 +21,8 @@ test('every test file belongs to one part, and declares only needs that exist', 
   const forgotten = output.split('\n').filter((file) => file && !inParts.includes(file));
   assert.deepEqual(forgotten, []);
   assert.equal(new Set(inParts).size, inParts.length);
-  for (const file of inParts) assert.doesNotThrow(() => withBases(headerOf(file).needs, MODULES), file);
-  assert.throws(() => withBases(['rafd'], MODULES), /Unknown need "rafd": expected one of .*raft/);
+  for (const file of inParts) assert.doesNotThrow(() => withBases(headerOf(file).needs), file);
+  assert.throws(() => withBases(['rafd']), /Unknown need "rafd": expected one of .*program/);
 });
 
 test('only the files of the part node choose their tier in a header', () => {
@@ -36,17 +33,17 @@ test('only the files of the part node choose their tier in a header', () => {
   );
 });
 
-test('a named file gets only its own modules', () => {
+test('a named file gets only what it declares', () => {
   // In a release job it would get all.
   delete process.env.CONSENSUS_LAB_TESTS;
-  const modulesFor = (file) => {
+  const needsOf = (file) => {
     const needs = Object.values(partsAt([path.join(ROOT, file)])).flatMap((part) => part.needs);
-    return [...withBases(needs, MODULES)].filter((need) => [...MODULES, 'modules', 'program'].includes(need));
+    return needs;
   };
-  assert.deepEqual(modulesFor('tests/tooling/poll.test.mjs'), []);
-  assert.deepEqual(modulesFor('tests/page/node/navigation.test.mjs'), ['raft']);
-  assert.throws(() => modulesFor('tests/engine/main.rs'), /has no JavaScript tests/);
-  assert.throws(() => modulesFor('tests/nothing.test.mjs'), /does not exist/);
+  assert.deepEqual(needsOf('tests/tooling/poll.test.mjs'), ['build']);
+  assert.deepEqual(needsOf('tests/docs/readme.test.mjs'), ['build', 'program']);
+  assert.throws(() => needsOf('tests/engine/main.rs'), /has no JavaScript tests/);
+  assert.throws(() => needsOf('tests/nothing.test.mjs'), /does not exist/);
 });
 
 /**

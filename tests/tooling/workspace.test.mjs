@@ -38,7 +38,19 @@ test('a program that only steps Raft compiles neither the engine nor the checker
     'tree --locked --package consensus-lab --no-default-features --features raft --edges normal --prefix none';
   const tree = execFileSync('cargo', args.split(' '), { encoding: 'utf8' });
   const ours = new Set(tree.match(/^consensus-lab-\w+/gm));
-  assert.deepEqual([...ours].sort(), ['consensus-lab-api', 'consensus-lab-history', 'consensus-lab-raft']);
+  assert.deepEqual([...ours].sort(), [
+    'consensus-lab-api',
+    'consensus-lab-history',
+    'consensus-lab-protocols',
+    'consensus-lab-raft',
+  ]);
+});
+
+test('the default features compile no Wasmtime', () => {
+  const treeWith = (...args) =>
+    execFileSync('cargo', ['tree', '--locked', '--prefix', 'none', ...args], { encoding: 'utf8' });
+  assert.doesNotMatch(treeWith(), /^wasmtime /m);
+  assert.match(treeWith('--features', 'jit'), /^wasmtime /m);
 });
 
 test('the engine’s folders import in one direction, apart from re-exports', () => {

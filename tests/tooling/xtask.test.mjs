@@ -1,44 +1,13 @@
-// The queues of the build and of the tests, and the summary of a test run.
+// The queue of the tests, and the summary of a test run.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { workQueue } from '../../xtask/build/queue.mjs';
 import { PARTS } from '../../xtask/test/parts.mjs';
 import { runQueue } from '../../xtask/test/queue.mjs';
 import { JOBS } from '../../xtask/test/release-jobs.mjs';
 import { countLibtest, slowest, sum, summary } from '../../xtask/test/results.mjs';
-
-test('a requested job goes first', async () => {
-  const order = [];
-  const queue = workQueue(
-    ['a', 'b', 'c'],
-    async (key) => order.push(key),
-    async () => {},
-  );
-  await queue.request('c');
-  await queue.done;
-  assert.deepEqual([order, queue.pending.size], [['c', 'a', 'b'], 0]);
-});
-
-test('after a failure the later jobs fail without running', async () => {
-  const started = [];
-  const first = async (key) => {
-    started.push(key);
-    if (key === 'b') throw new Error('b is wrong');
-  };
-  const queue = workQueue(['a', 'b', 'c'], first, async () => {});
-  await assert.rejects(queue.done, /b is wrong/);
-  await assert.rejects(queue.request('c'), /b is wrong/);
-  assert.deepEqual(
-    [started, [...queue.pending]],
-    [
-      ['a', 'b'],
-      ['b', 'c'],
-    ],
-  );
-});
 
 test('a part that did not run is not reported as passed', () => {
   const of = (count) => summary([{ name: 'fuzz', count }], ['hosts']);

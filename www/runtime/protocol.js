@@ -1,7 +1,7 @@
 /** A protocol's step function over the bindings of `src/wasm/step`. It checks the types of all that it passes on. */
 
 import { createGlue } from '../../pkg/runtime/glue.js';
-import { createGlue as createPluginGlue } from '../../pkg/runtime/plugin/glue.js';
+import { createGlue as createLabGlue } from '../../pkg/wasm/lab/glue.js';
 import { crc32 } from './crc32.js';
 import { runtime } from './plugin-runtime.js';
 import { checkNumber, checkObject, checkText, checkTexts, checkWhole, invalid, messageOf } from './checks.js';
@@ -32,9 +32,9 @@ import { readOutput } from './step-output.js';
 const PUBLIC_MODE = { hasChecksums: false, hasNotes: true, isInPlace: false };
 const START_OPTIONS = ['name', 'members', 'contact', 'rules', 'params', 'disk', 'diskGeneration', 'nowMs'];
 
-/** @param {WebAssembly.Module} module */
-export async function pluginGlue(module) {
-  const glue = createPluginGlue();
+/** A new instance. @param {WebAssembly.Module} module @param {string} key - that of its protocol */
+export async function glueOf(module, key) {
+  const glue = key === 'raft' ? createGlue() : createLabGlue();
   await glue.default({ module_or_path: module });
   return glue;
 }
@@ -42,17 +42,12 @@ export async function pluginGlue(module) {
 /** @param {Program} program */
 export async function instantiate(program) {
   const { module, plugin, sockets } = program;
-  let { name } = program;
-  let glue;
-  if (plugin) {
-    const host = await pluginGlue(module);
-    name = inWasm(() => host.loadPlugin(runtime, plugin.engine, plugin.code), 'The plug-in cannot be loaded: ');
-    glue = host;
-  } else {
-    glue = createGlue();
-    await glue.default({ module_or_path: module });
-  }
-  const key = sockets ? `${name}-sockets` : name;
+  const keyOf = (/** @type {string} */ name) => (sockets ? `${name}-sockets` : name);
+  const glue = await glueOf(module, plugin ? 'plugin' : keyOf(program.name));
+  const name = plugin
+    ? inWasm(() => glue.loadPlugin(runtime, plugin.engine, plugin.code), 'The plug-in cannot be loaded: ')
+    : program.name;
+  const key = keyOf(name);
   return {
     name: key,
     version: glue.stepVersion() + (plugin ? `+${crc32(plugin.code).toString(16)}` : ''),
@@ -99,7 +94,7 @@ function configOf(options, { added = [], configured }, mode = PUBLIC_MODE) {
     name: checkText('name', name),
     members,
     added,
-    configured: configured ?? members,
+    configured,
     contact: contact === null ? null : checkText('contact', contact),
     rules: Object.entries(rules),
     params: Object.entries(params).map(([id, value]) => [id, textOf(id, value)]),

@@ -3,13 +3,21 @@
 import { readWasm } from './platform.js';
 import { stepFile } from './step-files.js';
 
-/** @type {Map<string, Promise<WebAssembly.Module>>} */
-const compiled = new Map();
+/** By URL. @type {Map<string, Promise<WebAssembly.Module>>} */
+const modules = new Map();
 
-/** After a failure, the next call tries again. @param {string} key - the module's */
-export function stepModule(key) {
-  const module = compiled.get(key) ?? readWasm(stepFile(key)).then((bytes) => WebAssembly.compile(bytes));
-  compiled.set(key, module);
-  module.catch(() => compiled.delete(key));
+/**
+ * Compiles a file once. After a failure, the next call tries again.
+ * @param {URL} url
+ * @param {(bytes: Uint8Array) => Uint8Array} [prepare]
+ */
+export function compiled(url, prepare = (bytes) => bytes) {
+  const compile = async () => WebAssembly.compile(/** @type {BufferSource} */ (prepare(await readWasm(url))));
+  const module = modules.get(url.href) ?? compile();
+  modules.set(url.href, module);
+  module.catch(() => modules.delete(url.href));
   return module;
 }
+
+/** @param {string} key - a protocol's, or `plugin` */
+export const stepModule = (key) => compiled(stepFile(key));

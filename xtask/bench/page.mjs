@@ -59,9 +59,9 @@ export async function playAtTop({ script, engine }) {
  * @returns {Promise<{frames: number, rate: number, bytes: number}>} with frames per second and the module's memory
  */
 export async function coreRun({ script, untilMs, warmMs }) {
-  const at = '/pkg/wasm/raft/core.js';
-  const { default: init, Core } = await import(at);
-  const { memory } = await init();
+  const at = '/pkg/wasm/glue.js';
+  const { default: init, Core } = (await import(at)).createGlue();
+  const { memory } = await init({ module_or_path: '/pkg/wasm/raft/core_bg.wasm' });
   const run = (/** @type {number} */ ms) => {
     const [core, began] = [new Core(script, undefined, false), performance.now()];
     while (core.run(ms, Infinity, 8) === 'events');

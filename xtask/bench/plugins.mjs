@@ -57,10 +57,10 @@ async function medianOf(quick, measure) {
 
 /** In the page: loads Paxos into a new instance, which has remembered nothing. */
 async function loadPaxos() {
-  const [{ openTools }, { pluginFiles }] = await Promise.all(
+  const [{ openPlugin }, { pluginFiles }] = await Promise.all(
     ['plugin-host', 'plugin-files'].map((name) => import(`/www/lab/engine/${name}.js`)),
   );
-  Object.assign(globalThis, { paxos: await openTools(pluginFiles(), { shipped: 'paxos' }) });
+  Object.assign(globalThis, { paxos: (await openPlugin(pluginFiles(), { shipped: 'paxos' })).glue });
 }
 
 /** @param {Page} page @param {boolean} quick @returns {Promise<Row[]>} */

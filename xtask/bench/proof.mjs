@@ -102,14 +102,7 @@ function row(what, measured, budget, holds) {
 }
 
 async function buildProgram() {
-  await must('Building the command line', 'cargo', [
-    'build',
-    '--release',
-    '--features',
-    'cli',
-    '--bin',
-    'consensus-lab',
-  ]);
+  await must('Building the command line', 'cargo', ['build', '--release', '--bin', 'consensus-lab']);
   return path.join(await targetFolder(), 'release', 'consensus-lab');
 }
 

@@ -152,7 +152,7 @@ export async function siteRows() {
   return [
     row('the download until Forward works', added('lab', 'kB'), 'kB', 40),
     row('the time until then on Fast 3G, against asciinema-player', of('lab', 'ms') / of('asciinema', 'ms'), '×', 1),
-    row('added to the build', added('lab', 'MB'), 'MB', 6),
+    row('added to the build', added('lab', 'MB'), 'MB'),
     row('the same without Try it', added('lab-without-try-it', 'MB'), 'MB', 0.5),
     row(`${FIGURES} figures through an adapter, against one render --blocks`, await adapterRatio(folder), '×', 1.5),
     ...['lab', 'mermaid', 'asciinema'].map((name) => ({

@@ -1,25 +1,11 @@
-// The sizes of the package as last built. tests/package/tarball/sizes.test.mjs enforces the budgets.
-//
-// Every module contains the engine, and npm's gzip shares nothing between files. The modules under `wasm/`, the single
-// file and the command line are each at a path that programs rely on.
-//
-// No single part accounts for much of a module. These are the largest in Raft's, in kB, with functions grouped by name
-// and each group compressed alone. The build's last step, xtask/build/shrink.mjs, then takes 8 % off the whole.
-//
-//   63  the lab: frames, captions, history, search    34  generic iterators, collections and sorts
-//   53  the scenario language                         30  derived `Clone`, `Hash` and `Eq`, and destructors
-//   42  Raft: protocol, table, narration, properties  25  the JavaScript bindings
-//   37  the simulator                                 18  the encoding for workers
-//   35  all text and other static data
+// The sizes of the package as last built. tests/package/tarball/sizes.test.mjs has the budgets of figures and the viewer.
 
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { moduleKeys } from '../build/cargo.mjs';
 import { PKG, sizeOf } from '../build/files.mjs';
 import { moduleOf } from '../build/modules.mjs';
 import { must } from '../shell.mjs';
 
-const TOOLS = ['trace', 'editor', 'checker', 'plugin', 'plugin-tools'];
 const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
 const ANY_REFERENCE = /(?<=(?:from|import\(?|new URL\()")\.\/[^"]+/g;
 
@@ -31,7 +17,7 @@ export const copiedBytes = (entry) => totalOf(reachedFrom(entry, ANY_REFERENCE),
 
 /** @returns {Promise<import('./index.mjs').Row[]>} */
 export async function sizeRows() {
-  const keys = [...(await moduleKeys()), ...TOOLS];
+  const keys = /** @type {const} */ (['raft', 'step', 'trace', 'lab']);
   return [
     ...keys.map((key) => row(`the module ${key}, gzip`, sizeOf(moduleOf(key)).gzip)),
     row('an element out of sight, gzip', shellBytes()),

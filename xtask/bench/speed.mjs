@@ -38,7 +38,7 @@ const LARGE_MAX_BYTES = 200e6;
 
 /** The element with its nodes in the page, against the native command line. @param {boolean} quick */
 export async function inPageRows(quick) {
-  const build = ['build', '--quiet', '--release', '--features', 'cli', '--bin', 'consensus-lab'];
+  const build = ['build', '--quiet', '--release', '--bin', 'consensus-lab'];
   await must('Compiling the command line', 'cargo', build);
   const target = await targetFolder();
   const file = path.join(target, 'tmp', 'five-nodes.txt');

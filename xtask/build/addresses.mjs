@@ -3,9 +3,8 @@
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { PKG, WWW } from './files.mjs';
-import { TRACE } from './module-list.mjs';
-import { CHECKER } from './modules.mjs';
 import { LIST } from './scenarios.mjs';
 import { storyFileOf } from './story-files.mjs';
 import { ROOT, Stop } from '../shell.mjs';
@@ -14,8 +13,8 @@ import { whatRuns } from '../../www/lab/engine/script-text.js';
 const PLUGIN_FILES = path.join(WWW, 'lab', 'engine', 'plugin-files.js');
 /** The entry point for every protocol that has no core of its own. */
 const PLUGINS = 'plugins';
-/** Every protocol's real-time nodes need it. */
-const NODE_WORKER = 'worker-step';
+/** The keys of the files that every entry point has. */
+const SHARED = ['lab', 'trace', 'worker-step'];
 
 /** @param {string[][]} entries - pairs of a key and the source code of its value */
 const objectOf = (entries) => `{${entries.map(([name, code]) => `${JSON.stringify(name)}: ${code}`).join(',\n')}}`;
@@ -25,21 +24,20 @@ const addressOf = (file) => `new URL('./${file}', import.meta.url)`;
 
 /**
  * Fills the tables of www/lab/engine/addresses.js and www/lab/engine/bundled.js. Only the entry file then has the URLs.
- * @param {string[]} modules - the keys of the cores
+ * @param {import('./module-list.mjs').List} list
  * @returns {import('esbuild').Plugin}
  */
-export function withAddresses(modules) {
+export function withAddresses({ protocols, traces, tools }) {
+  const modules = protocols.map(({ key }) => key);
+  const inPackage = (/** @type {URL} */ url) => path.relative(PKG, fileURLToPath(url)).replaceAll(path.sep, '/');
   /** @type {{id: string, protocol: string, text: string}[]} */
   const all = JSON.parse(readFileSync(LIST, 'utf8'));
   const stories = all.filter(({ id }) => existsSync(storyFileOf(id)));
   const pluginFiles = [...readFileSync(PLUGIN_FILES, 'utf8').matchAll(/(\w+): new URL\('(?:\.\/|.*\/pkg\/)(.+?)'/g)];
   const cores = objectOf([
-    ...modules.map((key) => [key, addressOf(`wasm/${key}/core_bg.wasm`)]),
-    [`${CHECKER}-module`, addressOf(`${CHECKER}/core_bg.wasm`)],
-    [`${CHECKER}-glue`, addressOf(`${CHECKER}/core.js`)],
-    ...modules.flatMap((key) => (key === TRACE ? [] : [[`${key}-step`, addressOf(`runtime/${key}/core_bg.wasm`)]])),
-    [`${PLUGINS}-step`, addressOf('runtime/plugin/core_bg.wasm')],
-    [NODE_WORKER, addressOf('runtime/node-worker.js')],
+    ...[...protocols, traces, tools].map(({ key, module }) => [key, addressOf(inPackage(module))]),
+    ['raft-step', addressOf('runtime/raft/core_bg.wasm')],
+    ['worker-step', addressOf('runtime/node-worker.js')],
     ...pluginFiles.map(([, name, file = '']) => [`${PLUGINS}-${name}`, addressOf(file)]),
   ]);
   const overSockets = all.filter(({ protocol, text }) => modules.includes(`${protocol}-${whatRuns(text).transport}`));
@@ -57,13 +55,9 @@ export const OVER_SOCKETS = ${JSON.stringify(overSockets.map(({ id }) => id))};`
         contents: `import { addressOf } from './bundled-address.js';
 export const pluginFiles = () => (${objectOf(pluginFiles.map(([, name = '']) => [name, `addressOf('${PLUGINS}-${name}').href`]))});`,
       }));
-      plugin.onLoad({ filter: /[\\/]engine[\\/]checker-files\.js$/ }, () => ({
-        contents: `import { addressOf } from './bundled-address.js';
-export const checkerFiles = () => ({ glue: addressOf('${CHECKER}-glue').href, module: addressOf('${CHECKER}-module').href });`,
-      }));
       plugin.onLoad({ filter: /[\\/]runtime[\\/]step-files\.js$/ }, () => ({
         contents: `import { addressOf } from '../lab/engine/bundled-address.js';
-export const stepFile = (key) => addressOf((key === 'plugin' ? '${PLUGINS}' : key) + '-step');`,
+export const stepFile = (key) => addressOf(key === 'raft' || key === 'worker' ? key + '-step' : 'lab');`,
       }));
       plugin.onResolve({ filter: /^folder:/ }, ({ path: name }) => ({ path: name.split(':')[1], namespace: 'folder' }));
       plugin.onLoad({ filter: /./, namespace: 'folder' }, ({ path: folder }) => {
@@ -87,9 +81,7 @@ export function writeSingleProtocolEntries(modules) {
   for (const kept of [...protocols, PLUGINS]) {
     const only = code.replace(entry, (whole, key) => {
       const owner = protocols.find((one) => one === key.split('-')[0]) ?? PLUGINS;
-      // Plug-ins have tools of their own.
-      if (key.startsWith(`${CHECKER}-`)) return kept === PLUGINS ? '' : whole;
-      return owner === kept || key === TRACE || key === NODE_WORKER ? whole : '';
+      return owner === kept || SHARED.includes(key) ? whole : '';
     });
     if (protocols.some((other) => other !== kept && new RegExp(`"\\./(wasm/|runtime/)?${other}`).test(only))) {
       throw new Stop(`The entry point for ${kept} still refers to another protocol: see xtask/build/addresses.mjs.`);

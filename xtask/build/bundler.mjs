@@ -3,18 +3,16 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT, Stop } from '../shell.mjs';
-import { GLUE, PKG, WWW, filesUnder } from './files.mjs';
+import { LIST, PKG, WWW, filesUnder } from './files.mjs';
 import { inlineCss } from './inline-css.mjs';
 
 /** Matches the relative paths to pkg/ in the files of www/. */
 export const TO_PKG = /(?:\.\.\/)+pkg\//g;
 
-const CORE_CLASS = /^class Core \{$[\s\S]*?^\}$/m;
-
 /** The files whose change makes either bundle stale. */
 export function bundleInputs() {
   const scripts = ['build', 'docs'].flatMap((folder) => filesUnder(path.join(ROOT, 'xtask', folder)));
-  return [...filesUnder(WWW), ...scripts, GLUE, path.join(ROOT, 'package-lock.json')];
+  return [...filesUnder(WWW), ...scripts, LIST, path.join(ROOT, 'package-lock.json')];
 }
 
 /**
@@ -63,7 +61,7 @@ export function bundleWorker(folder) {
   return bundle({
     entryPoints: [path.join(WWW, 'lab', 'engine', 'worker.js')],
     outfile: path.join(folder, 'worker.js'),
-    plugins: [moduleBesideIt({ glue: 'node-only', pkg: './' })],
+    plugins: [moduleBesideIt({ glue: 'inside', pkg: './' })],
   });
 }
 
@@ -77,8 +75,8 @@ export function bundlePluginHost(folder) {
 
 /**
  * Rewrites the paths to the wasm modules: pkg/wasm/ in the source, ./wasm/ in the package, ../wasm/ in pkg/page.
- * @param {{glue: 'outside' | 'inside' | 'node-only', pkg: './' | '../'}} how  `glue`: whether the glue stays a shared
- *   external file, is inlined, or is inlined without the class `Core`, which is half of it; `pkg`: the path from the output to pkg/
+ * @param {{glue: 'outside' | 'inside', pkg: './' | '../'}} how  `glue`: whether the glue stays a shared external file
+ *   or is inlined; `pkg`: the path from the output to pkg/
  * @returns {import('esbuild').Plugin}
  */
 export function moduleBesideIt({ glue, pkg }) {
@@ -89,15 +87,9 @@ export function moduleBesideIt({ glue, pkg }) {
         contents: inlineCss(readFileSync(file, 'utf8'), file).replace(TO_PKG, pkg),
         loader: 'js',
       }));
-      plugin.onResolve({ filter: /^\.\.?\/(?:wasm\/\w+|(?:checker|editor)\/core)\.js$/ }, ({ path: specifier }) =>
+      plugin.onResolve({ filter: /^\.\.?\/wasm\/[\w/]+\.js$/ }, ({ path: specifier }) =>
         glue === 'outside' ? { path: specifier, external: true } : { path: path.join(PKG, specifier) },
       );
-      // In inlined glue the default URL of the module is wrong, and bundlers would try to follow it. It is not needed:
-      // the page sends the module to the worker.
-      plugin.onLoad({ filter: /[\\/]wasm[\\/](?:trace[\\/])?glue\.js$/ }, ({ path: file }) => {
-        const code = readFileSync(file, 'utf8').replace(/new URL\('core_bg\.wasm', import\.meta\.url\)/, 'undefined');
-        return { contents: glue === 'node-only' ? code.replace(CORE_CLASS, 'class Core {}') : code, loader: 'js' };
-      });
     },
   };
 }

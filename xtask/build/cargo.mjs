@@ -7,7 +7,6 @@ import { announced, must } from '../shell.mjs';
  * @typedef {object} Workspace
  * @property {string} version
  * @property {string} target  cargo's target directory
- * @property {string[]} modules  one feature per protocol and transport, like `raft` and `raft-sockets`, in list order
  * @property {{name: string, manifest_path: string, targets: {name: string, kind: string[]}[]}[]} packages
  */
 
@@ -19,23 +18,13 @@ export function workspace() {
   const args = ['metadata', '--no-deps', '--format-version', '1', '--offline'];
   return (asked ??= must('Reading the workspace', 'cargo', args, { mode: 'quiet' }).then(({ output }) => {
     const { target_directory: target, packages } = JSON.parse(output);
-    const { version, features } = packages.find((/** @type {{name: string}} */ one) => one.name === 'consensus-lab');
-    return {
-      version,
-      target,
-      modules: features.protocols.filter((/** @type {string} */ name) => name !== 'lab'),
-      packages,
-    };
+    const { version } = packages.find((/** @type {{name: string}} */ one) => one.name === 'consensus-lab');
+    return { version, target, packages };
   }));
 }
 
 export async function targetFolder() {
   return (await workspace()).target;
-}
-
-/** The keys of the protocols' modules. The first is the default. */
-export async function moduleKeys() {
-  return (await workspace()).modules;
 }
 
 /** @param {string} name */
@@ -53,9 +42,6 @@ export const rustflags = (flags) => ({ CARGO_ENCODED_RUSTFLAGS: flags.join('\x1f
 /** With bitcode beside the machine code, one build of the libraries serves the modules with LTO and those without. */
 export const WASM_ENV = rustflags(['-Cembed-bitcode=yes']);
 
-/** Everything but Wasmtime, which takes minutes to build. */
-export const TEST_FEATURES = ['--no-default-features', '--features', 'cli,protocols'];
-
 /** Names the native command line once the test runner has built it. */
 export const PROGRAM_VARIABLE = 'CONSENSUS_LAB_TESTED_PROGRAM';
 
@@ -64,7 +50,7 @@ export async function commandLine() {
   const built = process.env[PROGRAM_VARIABLE];
   if (built) return built;
   // Building an example gives dependencies the same features as in tests, so the library is compiled only once.
-  const build = ['build', '--quiet', ...TEST_FEATURES, '--bin', 'consensus-lab', '--example', 'raft_step'];
+  const build = ['build', '--quiet', '--bin', 'consensus-lab', '--example', 'raft_step'];
   await must('Compiling the command line', 'cargo', build, { mode: 'quiet' });
   return path.join(await targetFolder(), 'debug', executable('consensus-lab'));
 }

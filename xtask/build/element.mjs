@@ -1,20 +1,16 @@
-// Bundles the element into the npm package, with its types and the stories' cards. It needs the glue of the trace
-// reader and of the runtime, and covers the protocols whose modules are built.
+// Bundles the element into the npm package, with its types and the stories' cards. It needs the modules.
 
-import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, announced } from '../shell.mjs';
 import { importAtOnce, withAddresses, writeSingleProtocolEntries } from './addresses.mjs';
 import { bundle, bundleInputs, bundlePluginHost, bundleWorker, moduleBesideIt, viewerBesideIt } from './bundler.mjs';
-import { moduleKeys } from './cargo.mjs';
-import { writeCores, writeTypes } from './extras.mjs';
+import { writeTypes } from './extras.mjs';
 import { LIST, MODULES, PKG, WWW, isUpToDate, readText } from './files.mjs';
 import { gathered } from './gathered.mjs';
-import { TRACE } from './module-list.mjs';
+import { listedModules } from './module-list.mjs';
 import { WASM_PACK_NAME } from './manifest.mjs';
-import { folderOf, moduleOf } from './modules.mjs';
-import { PLUGIN } from './plugins.mjs';
 import { buildRuntime } from './runtime.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
 import { STORIES, buildStoryFiles } from './story-files.mjs';
@@ -49,18 +45,16 @@ const BASES = {
 
 export async function buildElement() {
   await buildRuntime();
-  const keys = await moduleKeys();
-  await buildStoryFiles([...keys, PLUGIN].filter((key) => existsSync(moduleOf(key))));
+  await buildStoryFiles();
   const others = ['CHANGELOG.md', 'pkg/rule-results.json', 'pkg/lessons.json'].map((name) => path.join(ROOT, name));
   const outputs = [path.join(PKG, 'element.js'), path.join(PKG, 'worker.js'), CHANGELOG];
-  const traceGlue = path.join(folderOf(TRACE), 'glue.js');
-  if (isUpToDate(outputs, [...bundleInputs(), STORIES, SCENARIOS, LIST, traceGlue, ...others])) return;
+  if (isUpToDate(outputs, [...bundleInputs(), STORIES, SCENARIOS, ...others])) return;
   await ensureNodeModules();
-  await announced('Bundling the package', () => bundleElement(keys));
+  await announced('Bundling the package', bundleElement);
 }
 
-/** @param {string[]} keys - of the protocols' modules */
-async function bundleElement(keys) {
+async function bundleElement() {
+  const listed = await listedModules();
   for (const file of readdirSync(PKG)) {
     if (file.endsWith('.js') && !file.startsWith(WASM_PACK_NAME)) rmSync(path.join(PKG, file));
   }
@@ -74,19 +68,17 @@ async function bundleElement(keys) {
       viewerBesideIt('./'),
       gathered(CHUNKS, BASES),
       listInside(),
-      withAddresses([...keys, TRACE]),
+      withAddresses(listed),
       moduleBesideIt({ glue: 'inside', pkg: './' }),
     ],
   });
   importAtOnce(metafile, 'pkg/element.js');
-  writeSingleProtocolEntries(keys);
+  writeSingleProtocolEntries(listed.protocols.map(({ key }) => key));
   writeFigureScripts(metafile);
   await bundleViewer();
   await bundleWorker(PKG);
   await bundlePluginHost(PKG);
   await writeTypes(PKG);
-  const built = [...keys, TRACE].filter((key) => existsSync(folderOf(key)));
-  writeCores(PKG, built);
   for (const name of ['LICENSE-MIT', 'LICENSE-APACHE']) {
     writeFileSync(path.join(PKG, name), readText(path.join(ROOT, name)));
   }
@@ -134,8 +126,8 @@ function listInside() {
       plugin.onLoad({ filter: /./, namespace: 'list' }, () => {
         const tables = JSON.stringify(path.join(WWW, 'lab', 'engine', 'bundled-address.js'));
         const list = readFileSync(LIST, 'utf8').replace(
-          /module: new URL\('\.\/([\w-]+)\/core_bg\.wasm', import\.meta\.url\)/g,
-          "get module() { return addressOf('$1'); }",
+          /module: new URL\(.*?\)/g,
+          'get module() { return addressOf(this.key); }',
         );
         return { contents: `import { addressOf } from ${tables};\n${list}`, resolveDir: MODULES };
       });

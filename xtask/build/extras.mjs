@@ -1,7 +1,7 @@
-// Writes the package's auxiliary files: type declarations, the custom elements manifest for editors, the cores' entry
-// points, and the adapters for documentation tools.
+// Writes the package's auxiliary files: type declarations, the custom elements manifest for editors, and the adapters
+// for documentation tools.
 
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { FRAMEWORK_TYPES, elementTypes, manifest } from '../docs/element-docs.mjs';
 import { ROOT, must } from '../shell.mjs';
@@ -22,21 +22,6 @@ export async function writeTypes(folder) {
   const where = ['--module', 'esnext', '--moduleResolution', 'bundler', '--outDir', types, SHAPES];
   await must('Writing the types', process.execPath, [tsc, ...what, ...where], { mode: 'quiet' });
   copyFileSync(path.join(ROOT, 'www', 'lab', 'engine', 'shapes.d.ts'), path.join(types, 'shapes.d.ts'));
-}
-
-/**
- * Writes the entry points `consensus-lab/core/KEY`, each of which binds the shared glue to one core's URL.
- * @param {string} folder - of the package
- * @param {string[]} keys
- */
-export function writeCores(folder, keys) {
-  rmSync(path.join(folder, 'core'), { recursive: true, force: true });
-  mkdirSync(path.join(folder, 'core'));
-  for (const key of keys) {
-    const beside = readFileSync(path.join(folder, 'wasm', key, 'core.js'), 'utf8');
-    const moved = beside.replace(/(?<=')\.\.?\/[\w.]+/g, (file) => path.posix.join('../wasm', key, file));
-    writeFileSync(path.join(folder, 'core', `${key}.js`), moved);
-  }
 }
 
 /** Copies the adapters for documentation tools. @param {string} folder - their place in the package */

@@ -8,11 +8,10 @@ import { ROOT } from '../shell.mjs';
 
 export const WWW = path.join(ROOT, 'www');
 export const PKG = path.join(ROOT, 'pkg');
-/** One folder per wasm module, the list of them, and their shared glue. */
+/** The cores, the list of them, and their glue. */
 export const MODULES = path.join(PKG, 'wasm');
 export const LIST = path.join(MODULES, 'protocols.js');
-export const GLUE = path.join(MODULES, 'glue.js');
-/** One folder per step module, and the bundles that use them. */
+/** Raft's step module, and the bundles of the libraries. */
 export const RUNTIME = path.join(PKG, 'runtime');
 
 /** The text with LF line ends. A checkout may have CRLF, and must build the same. @param {string} text */
@@ -77,12 +76,12 @@ export function fingerprintOf(files) {
 /**
  * Leaves an identical file alone, so that what is built from it stays up to date.
  * @param {string} file
- * @param {string} text
+ * @param {string | Buffer} content
  */
-export function writeIfChanged(file, text) {
-  if (existsSync(file) && readText(file) === text) return;
+export function writeIfChanged(file, content) {
+  if (existsSync(file) && readFileSync(file).equals(Buffer.from(content))) return;
   mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(file, text);
+  writeFileSync(file, content);
 }
 
 /** @param {string} file @param {unknown} list */

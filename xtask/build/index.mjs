@@ -1,5 +1,5 @@
 // The build's entry point: compiles the wasm modules and bundles www/ into pkg/, skipping whatever is up to date.
-// `npm start`, the tests and `npm pack` all use this one build.
+// `npm start` and `npm test` share all of it but the package's slow links: the module `lab` with LTO, and the command line.
 
 import path from 'node:path';
 import { buildHandbook } from '../docs/handbook.mjs';
@@ -14,7 +14,7 @@ import { buildPage } from './page.mjs';
 import { LAUNCHER, buildProgram } from './program.mjs';
 import { buildSingleFile } from './single.mjs';
 
-export { commandLine, moduleKeys, targetFolder, toolProgram } from './cargo.mjs';
+export { commandLine, targetFolder, toolProgram } from './cargo.mjs';
 export { filesUnder, sizeOf } from './files.mjs';
 export { buildWasm, moduleOf } from './modules.mjs';
 export { buildProgram };
@@ -32,7 +32,7 @@ export async function buildPackage() {
   await ensureRust();
   // Before anything is compiled, so that a missing target fails early.
   await ensureTarget(WASI_TARGET);
-  await buildWasm();
+  await buildWasm({ isForPackage: true });
   await Promise.all([buildProgram(), buildBundles()]);
   await buildHandbook(LAUNCHER);
   writeIfChanged(path.join(PKG, 'THIRD-PARTY-NOTICES.txt'), await thirdPartyNotices());

@@ -1,4 +1,4 @@
-// Bundles the lab page into pkg/page. It needs only the first module, so `npm start` can serve it early.
+// Bundles the lab page into pkg/page. It needs the modules.
 
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -18,7 +18,7 @@ import { PKG, WWW, isUpToDate, readText } from './files.mjs';
 import { buildFonts } from './fonts.mjs';
 import { gathered } from './gathered.mjs';
 import { HOMES } from './homes.mjs';
-import { FIRST_MODULE, folderOf, moduleOf } from './modules.mjs';
+import { moduleOf } from './modules.mjs';
 import { withPrerenderedHome } from './prerender.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
 
@@ -95,7 +95,7 @@ const BASES = {
 
 export async function buildPage() {
   const libraries = Object.keys(LIBRARIES).map((name) => path.join(LIB, `${name}.js`));
-  const inputs = [...bundleInputs(), SCENARIOS, HOMES, ...CONTENTS_INPUTS, moduleOf(FIRST_MODULE)];
+  const inputs = [...bundleInputs(), SCENARIOS, HOMES, ...CONTENTS_INPUTS, moduleOf('raft')];
   if (isUpToDate([path.join(PAGE, 'index.html'), ...libraries], inputs)) return;
   await ensureNodeModules();
   await buildFonts();
@@ -138,7 +138,7 @@ async function bundlePage() {
     plugins: [viewerBesideIt('../'), gathered(CHUNKS, BASES), moduleBesideIt({ glue: 'outside', pkg: '../' })],
   });
   // Preload everything that startup needs, but nothing that is loaded on demand.
-  const preloads = ['../wasm/protocols.js', '../wasm/glue.js', ...wantedAtOnce(metafile).sort()];
+  const preloads = ['../wasm/protocols.js', ...wantedAtOnce(metafile).sort()];
   await bundle({
     entryPoints: [path.join(WWW, 'lab', 'engine', 'checker-worker.js')],
     outfile: path.join(PAGE, 'checker-worker.js'),
@@ -175,5 +175,5 @@ async function bundlePage() {
     .replace(TO_PKG, '../')
     .replace(/(href|src)="page\//g, '$1="');
   const linked = flat.replace(/( *<link rel="modulepreload".*\n)+/, () => links);
-  writeFileSync(path.join(PAGE, 'index.html'), await withPrerenderedHome(linked, folderOf(FIRST_MODULE)));
+  writeFileSync(path.join(PAGE, 'index.html'), await withPrerenderedHome(linked));
 }

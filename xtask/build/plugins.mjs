@@ -1,18 +1,14 @@
-// Completes pkg/plugin, the module that runs plug-ins, with the JavaScript engine and the list of shipped plug-ins.
+// Writes pkg/plugin, which has the JavaScript engine of plug-ins, and loads the shipped plug-ins.
 
-import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { openEmpty, openPlugin } from '../../www/lab/engine/plugin-host.js';
+import { fileURLToPath } from 'node:url';
+import { pluginFiles } from '../../www/lab/engine/plugin-files.js';
+import { openPlugin } from '../../www/lab/engine/plugin-host.js';
 import { ROOT, Stop } from '../shell.mjs';
-import { PKG } from './files.mjs';
+import { PKG, writeIfChanged } from './files.mjs';
 
-/** The module's key. */
-export const PLUGIN = 'plugin';
-/** The key of the module that searches, edits and explains the runs of a plug-in, and that hosts WASI programs. */
-export const PLUGIN_TOOLS = 'plugin-tools';
-const PLUGIN_FOLDER = path.join(PKG, PLUGIN);
-const CARDS = path.join(PLUGIN_FOLDER, 'cards.json');
+const PLUGIN_FOLDER = path.join(PKG, 'plugin');
 const QUICKJS = path.join(ROOT, 'node_modules', 'quickjs-wasi');
 export const QUICKJS_MODULE = path.join(QUICKJS, 'quickjs.wasm');
 
@@ -29,30 +25,19 @@ parts of wasi-libc (Apache-2.0 WITH LLVM-exception OR Apache-2.0 OR MIT).
 
 `;
 
-/** @param {string} name */
-const urlOf = (name) => pathToFileURL(path.join(PLUGIN_FOLDER, name)).href;
-const FILES = { glue: urlOf('glue.js'), module: urlOf('core_bg.wasm'), engine: urlOf('quickjs.wasm') };
 /** @type {import('../../www/lab/engine/plugin-host.js').Read} */
 const read = async (url) => readFileSync(fileURLToPath(url));
 
 /** Loads a shipped plug-in from the built module. @param {string} shipped - its name */
 export function openShipped(shipped) {
-  return openPlugin(FILES, { shipped }, read).catch(({ message }) => {
+  return openPlugin(pluginFiles(), { shipped }, read).catch(({ message }) => {
     throw new Stop(`The plug-in ${shipped} cannot be loaded: ${message}`);
   });
 }
 
 /** It needs node_modules. */
-export async function completePluginModule() {
-  copyFileSync(QUICKJS_MODULE, path.join(PLUGIN_FOLDER, 'quickjs.wasm'));
+export function copyQuickJs() {
+  writeIfChanged(path.join(PLUGIN_FOLDER, 'quickjs.wasm'), readFileSync(QUICKJS_MODULE));
   const licence = readFileSync(path.join(QUICKJS, 'LICENSE'), 'utf8');
-  writeFileSync(path.join(PLUGIN_FOLDER, 'LICENSE-quickjs'), NOTICE + licence);
-  const cards = [];
-  for (const name of (await openEmpty(FILES, read)).glue.shippedNames()) cards.push((await openShipped(name)).card);
-  writeFileSync(CARDS, JSON.stringify(cards));
-}
-
-/** The cards of the shipped plug-ins, if the module was ever built. @returns {unknown[] | undefined} */
-export function builtPluginCards() {
-  return existsSync(CARDS) ? JSON.parse(readFileSync(CARDS, 'utf8')) : undefined;
+  writeIfChanged(path.join(PLUGIN_FOLDER, 'LICENSE-quickjs'), NOTICE + licence);
 }

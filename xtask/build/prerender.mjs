@@ -1,11 +1,9 @@
 // Prerenders the home screen into the page's HTML, so that it shows before any script runs. The built core starts the
 // first protocol's nodes, so the table has their real state.
 
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { Stop } from '../shell.mjs';
 import { allHomes } from './homes.mjs';
+import { openModule } from './module-list.mjs';
 import { allScenarios } from './scenarios.mjs';
 import { columnsAt } from '../../www/lab/element/table/columns.js';
 import { parserOf } from '../../www/lab/engine/script.js';
@@ -15,16 +13,12 @@ const EVENTS_MAX = 1000;
 /** As many as a card of Over time has room for. */
 const COLUMNS_MAX = 3;
 
-/**
- * @param {string} html - of the page
- * @param {string} folder - contains the first protocol's core and its glue
- */
-export async function withPrerenderedHome(html, folder) {
+/** @param {string} html - of the page */
+export async function withPrerenderedHome(html) {
   const homes = allHomes();
   const [home] = homes;
   if (!home) throw new Stop('No protocol has a home.json.');
-  const glue = await import(pathToFileURL(path.join(folder, 'core.js')).href);
-  glue.initSync({ module: readFileSync(path.join(folder, 'core_bg.wasm')) });
+  const glue = await openModule('lab');
   const core = new glue.Core(home.script.join('\n'), '1', false);
   core.run(0, EVENTS_MAX);
   const setup = core.setup();

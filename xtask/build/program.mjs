@@ -1,14 +1,13 @@
 // Compiles the npm package's command line for WASI. The scripts that run it are in src/npm.
 
-import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, constants } from 'node:zlib';
 import { WASI_TARGET, ensureTarget } from '../setup.mjs';
 import { announced, must } from '../shell.mjs';
 import { PROFILE, ROOT_PACKAGE, rustflags, targetFolder } from './cargo.mjs';
-import { PKG, fingerprintOf, readText } from './files.mjs';
-import { SHRINK_SOURCES, shrink } from './shrink.mjs';
+import { PKG, isUpToDate, writeIfChanged } from './files.mjs';
 
 export const LAUNCHER = path.join(PKG, 'bin', 'consensus-lab.js');
 /** Only Node.js reads it, so it can be packed tighter than by the tarball's gzip, and takes less than a third of the disk. */
@@ -33,22 +32,11 @@ export async function buildProgram() {
   await announced(what, () => must(what, 'cargo', args, { env: ONLY_BITCODE }));
 
   const compiled = path.join(await targetFolder(), WASI_TARGET, PROFILE, 'consensus-lab.wasm');
-  const packed = await compressed(compiled);
-  if (!existsSync(PROGRAM) || !readFileSync(PROGRAM).equals(readFileSync(packed))) copyFileSync(packed, PROGRAM);
-}
-
-/**
- * Shrinks and compresses the program unless that has been done, since it takes a minute.
- * @param {string} compiled
- * @returns {Promise<string>} the path of the result
- */
-async function compressed(compiled) {
-  const [shrunk, packed, stamp] = [`${compiled}.small`, `${compiled}.brotli`, `${compiled}.shrunk`];
-  const fingerprint = () => fingerprintOf([compiled, packed, ...SHRINK_SOURCES]);
-  if (existsSync(stamp) && readText(stamp) === fingerprint()) return packed;
-  await shrink(compiled, shrunk);
-  const params = { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS };
-  writeFileSync(packed, await promisify(brotliCompress)(readFileSync(shrunk), { params }));
-  writeFileSync(stamp, fingerprint());
-  return packed;
+  const packed = `${compiled}.brotli`;
+  if (!isUpToDate([packed], [compiled])) {
+    const params = { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS };
+    writeFileSync(`${packed}.part`, await promisify(brotliCompress)(readFileSync(compiled), { params }));
+    renameSync(`${packed}.part`, packed);
+  }
+  writeIfChanged(PROGRAM, readFileSync(packed));
 }

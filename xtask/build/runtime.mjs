@@ -1,13 +1,12 @@
-// Bundles `consensus-lab/step`, `/runtime`, `/group` and their workers into pkg/runtime, beside the step modules,
+// Bundles `consensus-lab/step`, `/runtime`, `/group` and their workers into pkg/runtime, beside Raft's step module,
 // and copies the examples that use them.
 
 import { appendFileSync, copyFileSync, cpSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
-import { ROOT, Stop } from '../shell.mjs';
+import { ROOT } from '../shell.mjs';
 import { bundle, bundleInputs } from './bundler.mjs';
-import { PKG, RUNTIME, WWW, filesUnder, isUpToDate, writeIfChanged } from './files.mjs';
-import { factoryOf } from './glue.mjs';
+import { PKG, RUNTIME, WWW, filesUnder, isUpToDate } from './files.mjs';
 
 /** Each bundle's name and source. */
 const ENTRIES = Object.entries({
@@ -24,32 +23,11 @@ const EXAMPLES = ['tabs', 'tcp'];
  */
 const WORKER_BYTES_MIN = 4096;
 
-/** The glue of each step module that this process has built for a built-in protocol. @type {Set<string>} */
-const builtGlues = new Set();
-
-/**
- * Replaces wasm-bindgen's glue of a step module by a factory. The built-in protocols share one.
- * @param {string} folder - the module's
- * @param {boolean} isShared
- */
-export function writeStepGlue(folder, isShared) {
-  const script = path.join(folder, 'core.js');
-  // The caller always passes the module, and a bundler would try to follow this URL.
-  const glue = readFileSync(script, 'utf8').replace("new URL('core_bg.wasm', import.meta.url)", 'undefined');
-  if (isShared && builtGlues.add(glue).size > 1) throw new Stop('The step modules must share one glue, but differ.');
-  const to = isShared ? RUNTIME : folder;
-  writeIfChanged(path.join(to, 'glue.js'), factoryOf(glue));
-  writeIfChanged(path.join(to, 'glue.d.ts'), "export function createGlue(): typeof import('./core.js');\n");
-  writeIfChanged(path.join(to, 'core.d.ts'), readFileSync(path.join(folder, 'core.d.ts'), 'utf8'));
-  rmSync(script);
-}
-
-/** It needs the step modules of the plug-ins and of one built-in protocol. */
+/** It needs the modules. */
 export async function buildRuntime() {
   const examples = EXAMPLES.map((name) => path.join(ROOT, 'examples', name));
-  const glues = ['glue.js', 'plugin/glue.js'].map((name) => path.join(RUNTIME, name));
   const outputs = ENTRIES.map(([name]) => path.join(RUNTIME, `${name}.js`));
-  if (isUpToDate(outputs, [...bundleInputs(), ...glues, ...examples.flatMap(filesUnder)])) return;
+  if (isUpToDate(outputs, [...bundleInputs(), ...examples.flatMap(filesUnder)])) return;
   await ensureNodeModules();
   rmSync(path.join(PKG, 'examples'), { recursive: true, force: true });
   for (const folder of examples) cpSync(folder, path.join(PKG, 'examples', path.basename(folder)), { recursive: true });

@@ -1,19 +1,19 @@
 // Builds the lab as a single file with the element, the workers, a core for all protocols and traces, and all scenarios. That file works from
 // file: URLs, from any origin, and with bundlers that do not copy assets.
 
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { announced, must } from '../shell.mjs';
+import { gzipSync } from 'node:zlib';
+import { announced } from '../shell.mjs';
 import { TO_PKG, bundle, moduleBesideIt } from './bundler.mjs';
-import { targetFolder, toolProgram } from './cargo.mjs';
 import { PKG, WWW, isUpToDate } from './files.mjs';
-import { ALL, moduleOf } from './modules.mjs';
+import { moduleOf } from './modules.mjs';
 
 const SINGLE = path.join(PKG, 'consensus-lab.js');
 
 /** It needs the element's bundle, whose inputs it shares, and the core for all protocols. */
 export async function buildSingleFile() {
-  if (isUpToDate([SINGLE], [path.join(PKG, 'element.js'), moduleOf(ALL)])) return;
+  if (isUpToDate([SINGLE], [path.join(PKG, 'element.js'), moduleOf('single')])) return;
   await announced('Bundling the single file', () =>
     bundle({
       format: 'iife',
@@ -29,16 +29,8 @@ export async function buildSingleFile() {
   writeFileSync(SINGLE, ascii.replaceAll('Promise.resolve().then(', 'Promise.resolve(0).then('));
 }
 
-/** A file with gzip, in Base64. Zopfli takes some seconds, so its result is kept. @param {string} file */
-async function packed(file) {
-  const kept = path.join(await targetFolder(), 'single', `${path.basename(file)}.gz`);
-  if (!isUpToDate([kept], [file])) {
-    mkdirSync(path.dirname(kept), { recursive: true });
-    await must(`Compressing ${path.basename(file)}`, await toolProgram('xtask'), ['gzip', file, `${kept}.part`]);
-    renameSync(`${kept}.part`, kept);
-  }
-  return readFileSync(kept, 'base64');
-}
+/** A file with gzip, in Base64. @param {string} file */
+const packed = (file) => gzipSync(readFileSync(file), { level: 9 }).toString('base64');
 
 /**
  * Replaces the modules that hold the URLs of the lab's assets with versions that embed the assets.
@@ -49,31 +41,35 @@ function filesInside() {
   return {
     name: 'files-inside',
     setup(plugin) {
-      plugin.onLoad({ filter: /[\\/]engine[\\/]files\.js$/ }, async () => {
+      plugin.onLoad({ filter: /[\\/]engine[\\/]files\.js$/ }, () => {
         /** @type {[name: string, file: string][]} */
         const sources = [
-          [`${ALL}.wasm`, moduleOf(ALL)],
+          ['core.wasm', moduleOf('single')],
           ['list.json', path.join(PKG, 'scenarios.json')],
           ['rule-results.json', path.join(PKG, 'rule-results.json')],
           ['lessons.json', path.join(PKG, 'lessons.json')],
         ];
-        const files = await Promise.all(sources.map(async ([name, file]) => [name, await packed(file)]));
+        const files = sources.map(([name, file]) => [name, packed(file)]);
         const given = `const FILES = ${JSON.stringify(Object.fromEntries(files))};\n`;
         const worker = `const WORKER_CODE = ${JSON.stringify(read('worker.js').toString())};\n`;
         return { contents: given + worker + FETCHING, loader: 'js' };
       });
-      // The files for plug-ins, real time and the checker would double its size, so it looks for them next to itself.
-      plugin.onLoad({ filter: /[\\/](?:engine|runtime)[\\/](?:plugin|checker|step)-files\.js$/ }, ({ path: file }) => {
-        const code = readFileSync(file, 'utf8').replace(TO_PKG, './').replaceAll('import.meta.url', 'SCRIPT');
+      // The files for plug-ins, real time and the checker would more than double its size, so it looks for them next to itself.
+      const besideIt = (/** @type {string} */ code) => {
         const files = JSON.stringify(path.join(WWW, 'lab', 'engine', 'files.js'));
-        return { contents: `import { SCRIPT } from ${files};\n${code}`, loader: 'js' };
-      });
-      plugin.onLoad({ filter: /[\\/]wasm[\\/]protocols\.js$/ }, ({ path: file }) => ({
-        contents: readFileSync(file, 'utf8')
-          .replace(/new URL\('\.\/[\w-]+\/core_bg\.wasm', import\.meta\.url\)/g, `new URL('inside:${ALL}.wasm')`)
-          .replace('./trace/glue.js', './glue.js'),
-        loader: 'js',
-      }));
+        const moved = code.replace(TO_PKG, './').replaceAll('import.meta.url', 'SCRIPT');
+        return { contents: `import { SCRIPT } from ${files};\n${moved}` };
+      };
+      plugin.onLoad({ filter: /[\\/](?:engine|runtime)[\\/](?:plugin|step)-files\.js$/ }, ({ path: file }) =>
+        besideIt(readFileSync(file, 'utf8')),
+      );
+      plugin.onLoad({ filter: /[\\/]wasm[\\/]protocols\.js$/ }, ({ path: file }) =>
+        besideIt(
+          readFileSync(file, 'utf8')
+            .replace(/(?<=tools = .*)module: new URL\('\.(.*?\))/, "get module() { return new URL('./wasm$1; }")
+            .replace(/glue: \w+, module: new URL\(.*?\)/g, "glue: raft, module: new URL('inside:core.wasm')"),
+        ),
+      );
     },
   };
 }

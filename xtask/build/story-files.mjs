@@ -4,32 +4,25 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT, announced, must } from '../shell.mjs';
-import { PKG, WWW, filesUnder, isUpToDate, modifiedMs, writeList } from './files.mjs';
-import { moduleOf } from './modules.mjs';
+import { LIST as MODULE_LIST, PKG, WWW, filesUnder, isUpToDate } from './files.mjs';
 import { LIST } from './scenarios.mjs';
 
 export const STORIES = path.join(PKG, 'stories');
-/** Lists the modules that the cards come from, so that one which is added or removed makes them stale too. */
-const STAMP = path.join(PKG, '.stories');
 const WRITER = path.join(ROOT, 'xtask', 'build', 'story-writer.mjs');
 
 /** @param {string} id - of a scenario */
 export const storyFileOf = (id) => path.join(STORIES, `${id}.json`);
 
-/** Brings the files up to date. @param {string[]} keys - of the modules that are built */
-export async function buildStoryFiles(keys) {
-  writeList(
-    STAMP,
-    keys.map((key) => [key, modifiedMs(moduleOf(key))]),
-  );
+/** Brings the files up to date. */
+export async function buildStoryFiles() {
   const done = path.join(PKG, '.stories-written');
-  if (isUpToDate([done, STORIES], [STAMP, LIST, WRITER, ...filesUnder(path.join(WWW, 'lab'))])) return;
+  if (isUpToDate([done, STORIES], [MODULE_LIST, LIST, WRITER, ...filesUnder(path.join(WWW, 'lab'))])) return;
   rmSync(done, { force: true });
   rmSync(STORIES, { recursive: true, force: true });
   mkdirSync(STORIES);
   // In a process of its own, because it replaces `fetch`, and under `npm start` this one serves the page.
   await announced('Writing the cards of the stories', () =>
-    must('Writing the cards of the stories', process.execPath, [WRITER, LIST, STORIES, ...keys], { mode: 'quiet' }),
+    must('Writing the cards of the stories', process.execPath, [WRITER, LIST, STORIES], { mode: 'quiet' }),
   );
   writeFileSync(done, '');
 }

@@ -1,4 +1,4 @@
-// `node story-writer.mjs LIST FOLDER MODULE…`: writes the files of story-files.mjs, for the stories that those modules run.
+// `node story-writer.mjs LIST FOLDER`: writes the files of story-files.mjs.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -6,15 +6,12 @@ import { deckOf } from '../../www/lab/element/cards/deck.js';
 import { chooseTables } from '../../www/lab/element/cards/table-series.js';
 import { noteUsedColumns } from '../../www/lab/element/table/columns.js';
 import { createShown } from '../../www/lab/element/view-state.js';
-import { coreOf, isShipped } from '../../www/lab/engine/cores.js';
 import { argumentOf, brokenStoriesOf } from '../../www/lab/engine/script-text.js';
 import { openWanted } from '../../www/lab/run/open.js';
 import { withoutUnseenColumns } from '../../www/lab/run/seen-columns.js';
 import { createViewModel } from '../../www/lab/run/view-model.js';
 import { plainTitle } from '../../www/lab/text/about.js';
 
-/** The key of the module that runs the shipped plug-ins. */
-const PLUGIN = 'plugin';
 /** A reader who has only just arrived. */
 const VIEW = /** @type {const} */ ({
   unit: 'key',
@@ -76,12 +73,11 @@ async function storyDeck(text, rules) {
   return { ...deck, cards: deck.cards.map(withoutUnseenColumns) };
 }
 
-const [list = '', folder = '', ...modules] = process.argv.slice(2);
+const [list = '', folder = ''] = process.argv.slice(2);
 /** @type {ReturnType<typeof import('./scenarios.mjs').allScenarios>} */
 const scenarios = JSON.parse(readFileSync(list, 'utf8'));
 for (const { id, protocol, text } of scenarios) {
   if (argumentOf(text, 'table') === undefined) continue;
-  if (!modules.includes(isShipped(protocol) ? PLUGIN : coreOf(text))) continue;
   /** @type {import('../../www/lab/element/shell/finished-cards.js').StoryFile} */
   const file = { script: text, decks: {} };
   for (const off of [[], ...brokenStoriesOf(text)]) {

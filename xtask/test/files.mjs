@@ -1,7 +1,7 @@
 // Finds the JavaScript test files, and reads what they declare in comments above their first import:
 //
-//   // Needs: page, raft, checker    what has to be built for the file; needs.mjs lists the names
-//   // Tier: long                    `npm test` leaves this file to `npm run test:long`
+//   // Needs: program, package    what the file needs beyond `build`; needs.mjs lists the names
+//   // Tier: long                 `npm test` leaves this file to `npm run test:long`
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';

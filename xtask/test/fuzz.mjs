@@ -3,7 +3,6 @@
 import { randomInt } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { TEST_FEATURES } from '../build/cargo.mjs';
 import { ensureCargoTool, ensureNightly } from '../setup.mjs';
 import { ROOT, Stop, heading, run, say } from '../shell.mjs';
 
@@ -64,7 +63,7 @@ async function randomInputs(count) {
   const seed = `${randomInt(2 ** 31)}`;
   const { status, output } = await run(
     'cargo',
-    ['test', ...TEST_FEATURES, '--test', 'any_bytes', '--', '--include-ignored', '--nocapture'],
+    ['test', '--test', 'any_bytes', '--', '--include-ignored', '--nocapture'],
     { mode: 'capture', env: { CONSENSUS_LAB_INPUTS: count, CONSENSUS_LAB_SEED: seed } },
   );
   if (status !== 0) {

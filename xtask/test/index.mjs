@@ -13,7 +13,7 @@ import { measured, timeTable } from './times.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
 /** @typedef {import('./parts.mjs').Tier} Tier */
-/** @typedef {Awaited<ReturnType<typeof prepare>>} Ready */
+/** @typedef {ReturnType<typeof prepare>} Ready */
 
 /** A part uses every processor when it can. The second part fills the times when the first cannot. */
 const PARTS_AT_ONCE = 2;
@@ -43,7 +43,7 @@ export async function main({ values: { quick, long, ci, public: folder, tarball 
 
   await ensureRust();
   const notRun = areFiles ? ['the other files (npm test)'] : leftOut(parts, tier);
-  return runParts(parts, { notRun, tarball, mode: areFiles ? 'edit' : 'test' });
+  return runParts(parts, { notRun, tarball });
 }
 
 /**
@@ -51,13 +51,12 @@ export async function main({ values: { quick, long, ci, public: folder, tarball 
  * @param {object} options
  * @param {string[]} options.notRun  for the summary
  * @param {string} [options.tarball]  to test in place of a new build
- * @param {import('../build/modules.mjs').Mode} options.mode  of the modules, unless the parts need them all
  * @returns {Promise<number>} the exit status
  */
-export async function runParts(parts, { notRun, tarball, mode }) {
+export async function runParts(parts, { notRun, tarball }) {
   const began = Date.now();
   const needs = Object.values(parts).flatMap(needsOf);
-  const ready = await prepare(needs, { mode, givenTarball: tarball && path.resolve(tarball) });
+  const ready = prepare(needs, tarball && path.resolve(tarball));
   const isAlone = Object.keys(parts).length === 1;
   /** @type {import('./results.mjs').Result[]} */
   const results = [];
@@ -88,7 +87,7 @@ export async function runParts(parts, { notRun, tarball, mode }) {
 
 /** @param {Part} part */
 function needsOf({ needs, shortNeeds }) {
-  return shortNeeds && !runsLong() ? shortNeeds() : needs;
+  return shortNeeds && !runsLong() ? shortNeeds : needs;
 }
 
 /**

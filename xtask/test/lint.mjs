@@ -2,9 +2,7 @@
 
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
-import { TEST_FEATURES } from '../build/cargo.mjs';
 import { filesUnder } from '../build/files.mjs';
-import { moduleWarnings } from '../build/modules.mjs';
 import { WASM_TARGET, ensureComponent } from '../setup.mjs';
 import { ROOT, print, run, say } from '../shell.mjs';
 import { countExit, sum } from './results.mjs';
@@ -57,9 +55,10 @@ export async function clippy() {
   // The test runner is only a few lines, but has more dependencies than everything else. The bindings are empty on
   // this target.
   const excluded = ['test-runner', 'consensus-lab-wasm'].flatMap((name) => ['--exclude', name]);
-  const native = ['--workspace', ...excluded, '--all-targets', '--features', 'cli'];
-  // This run covers the bindings. It uses the default features, as wasm-pack does.
-  const wasm = ['--target', WASM_TARGET, '--lib'];
+  const native = ['--workspace', ...excluded, '--all-targets', '--features', 'jit'];
+  // This run covers the bindings and the modules.
+  const packages = ['consensus-lab', 'consensus-lab-wasm', 'consensus-lab-modules'].flatMap((name) => ['-p', name]);
+  const wasm = ['--target', WASM_TARGET, ...packages, '--lib', '--examples'];
   return sum([
     countExit(await run('cargo', ['clippy', ...native, '--', '-Dwarnings'])),
     countExit(await run('cargo', ['clippy', ...wasm, '--', '-Dwarnings'])),
@@ -69,18 +68,8 @@ export async function clippy() {
 /** @returns {Promise<Count>} */
 export async function rustdoc() {
   // One call for all crates, so that their dependencies are checked once.
-  const args = ['doc', '--no-deps', ...TEST_FEATURES, '--lib', '--package', 'consensus-lab*'];
+  const args = ['doc', '--no-deps', '--lib', '--package', 'consensus-lab*'];
   return countExit(await run('cargo', args, { env: { RUSTDOCFLAGS: '-D warnings' } }));
-}
-
-/**
- * Each module enables other features, so it can have dead code that no lint of the whole workspace sees.
- * @returns {Promise<Count>}
- */
-export async function modules() {
-  const warnings = await moduleWarnings();
-  for (const text of warnings) say(`In the module ${text}`);
-  return countExit({ status: warnings.length });
 }
 
 /** @returns {Promise<Count>} */

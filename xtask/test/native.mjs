@@ -2,10 +2,10 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { ROOT_PACKAGE, TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
+import { ROOT_PACKAGE, commandLine, workspace } from '../build/cargo.mjs';
 import { ROOT, Stop, must, printFailure, run } from '../shell.mjs';
 import { countExit, countLibtest, sum } from './results.mjs';
-import { runsLong, runsShort } from './tier.mjs';
+import { runsLong } from './tier.mjs';
 
 /** @typedef {import('./results.mjs').Count} Count */
 
@@ -16,8 +16,8 @@ const SCENARIO_FOLDERS = { sockets: 'pocket' };
 /** The module of tests/engine that the browser tests depend on. */
 const FRAMES = 'same_everywhere::';
 
-/** The root's test programs that `npm test` runs, besides the crates' unit tests. The long tier has the others whole. */
-const SHORT_PROGRAMS = ['engine'];
+/** `npm test` has the quick tests of these crates, which need no engine. */
+const PROTOCOLS = ['raft', 'watercraft', 'itchain', 'sockets'];
 
 /** Most test programs take less time to run than to optimise. Windows cannot run the wrapper, and a user's own stays. */
 const UNOPTIMISED =
@@ -55,38 +55,16 @@ async function cargoTest(args) {
   return count;
 }
 
-/**
- * The short tier has the quick tests of the crates and of the engine. The long tier has those that they ignore, and the
- * other programs.
- * @returns {Promise<Count>}
- */
+/** The long tier has every test of the workspace, also the ignored ones. @returns {Promise<Count>} */
 export async function nativeTests() {
-  const root = (await workspace()).packages.find(({ name }) => name === 'consensus-lab');
-  const programs = (root?.targets ?? []).filter(({ kind }) => kind.includes('test')).map(({ name }) => name);
-  const longPrograms = [...programs.filter((name) => !SHORT_PROGRAMS.includes(name)), 'shared_build'];
-  const ofBoth = [['--lib'], ...SHORT_PROGRAMS.map((name) => ['--test', name])];
-  const ofLong = runsLong() ? [['--bins', '--examples'], ...longPrograms.map((name) => ['--test', name])] : [];
-  // Together, so that they compile in parallel.
-  const build = [...CARGO_TEST, '--no-run', ...TEST_FEATURES, ...ofBoth.flat(), ...ofLong.flat()];
-  await must('Compiling the native tests', 'cargo', build, { env: UNOPTIMISED });
-
-  const runs = [
-    ...ofBoth.map((targets) => [...targets, ...TIMED, '--skip', FRAMES, ...ignoredTestsOfTier()]),
-    ...ofLong.map((targets) => [...targets, ...TIMED, '--include-ignored']),
-  ];
-  if (runsLong()) {
+  if (!runsLong()) return cargoTest(['--lib', ...PROTOCOLS.flatMap((name) => ['--package', PREFIX + name]), ...TIMED]);
+  return sum([
+    await writeNativeFrames(),
+    await cargoTest(['--tests', '--examples', ...TIMED, '--skip', FRAMES, '--include-ignored']),
     // Naming the root package gives it the features that it has above, so it is compiled once.
-    runs.push([...ROOT_PACKAGE, '--package', 'own-protocol', '--test', 'commands'], ['--doc']);
-  }
-  const counts = runsShort() ? [await writeNativeFrames()] : [];
-  for (const args of runs) counts.push(await cargoTest([...TEST_FEATURES, ...args]));
-  return sum(counts);
-}
-
-/** libtest's options for a program that has tests in both tiers. */
-function ignoredTestsOfTier() {
-  if (!runsLong()) return [];
-  return [runsShort() ? '--include-ignored' : '--ignored'];
+    await cargoTest([...ROOT_PACKAGE, '--package', 'own-protocol', '--test', 'commands']),
+    await cargoTest(['--doc']),
+  ]);
 }
 
 /** Names the test program tests/explanations once the test runner has built it. */
@@ -96,16 +74,7 @@ export const AUDIT_VARIABLE = 'CONSENSUS_LAB_AUDIT_PROGRAM';
 export async function auditProgram() {
   const built = process.env[AUDIT_VARIABLE];
   if (built) return built;
-  const args = [
-    ...CARGO_TEST,
-    '--quiet',
-    '--no-run',
-    '--message-format',
-    'json',
-    ...TEST_FEATURES,
-    '--test',
-    'explanations',
-  ];
+  const args = [...CARGO_TEST, '--quiet', '--no-run', '--message-format', 'json', '--test', 'explanations'];
   const { output } = await must('Compiling the audit', 'cargo', args, { mode: 'quiet', env: UNOPTIMISED });
   const messages = output.split('\n').filter((line) => line.startsWith('{'));
   const artifact = messages
@@ -119,7 +88,7 @@ let framesWritten;
 
 /** Runs the native test that writes the reference frames for the browser tests, once. */
 export function writeNativeFrames() {
-  return (framesWritten ??= cargoTest([...TEST_FEATURES, '--test', 'engine', FRAMES]));
+  return (framesWritten ??= cargoTest(['--test', 'engine', FRAMES]));
 }
 
 /**

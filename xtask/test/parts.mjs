@@ -8,9 +8,8 @@ import { audit } from './audit.mjs';
 import { headerOf, testFilesAt, testFilesIn } from './files.mjs';
 import { fuzz } from './fuzz.mjs';
 import { goTests } from './go.mjs';
-import { clippy, lint, modules, rustdoc, types } from './lint.mjs';
+import { clippy, lint, rustdoc, types } from './lint.mjs';
 import { crateTests, nativeTests, scenarioTests } from './native.mjs';
-import { handbook } from './needs.mjs';
 import { nodeTests } from './node-tests.mjs';
 import { countExit } from './results.mjs';
 import { swarmTests } from './swarm.mjs';
@@ -28,9 +27,9 @@ import { lintWorkflows } from './workflows.mjs';
  * @property {string} title
  * @property {Tier[]} tiers  a part in both has other tests in each; a part in neither runs only in a release job
  * @property {string[]} needs  needs.mjs lists them
- * @property {() => string[]} [shortNeeds]  what is enough for its short tier
+ * @property {string[]} [shortNeeds]  what is enough for its short tier
  * @property {string[]} [folders]  those of its JavaScript test files
- * @property {boolean} [hasHeaders]  each of those files declares its own needs
+ * @property {boolean} [hasHeaders]  each of those files declares what it needs beyond `build`
  * @property {'cargo' | 'processors'} [lock]  `cargo`: it compiles in target/debug, where cargo keeps only one build of
  *   the root crate. `processors`: it keeps them all busy, and its live clusters do more work the longer it takes
  * @property {(files: string[]) => Promise<Count>} run  gets the files of its folders, or the chosen ones among them
@@ -41,44 +40,26 @@ const NODE_FOLDERS = ['tests/page/node', 'tests/runtime/node', 'tests/plugins', 
 /** A page keeps playing while its test waits for a processor, so more tests than processors only add work. */
 const PAGES_AT_ONCE = Math.min(4, availableParallelism());
 
-/** The modules from whose glue the page takes types. */
-const TYPED = ['raft', 'checker', 'editor', 'plugin', 'plugin-tools', 'step-raft', 'step-plugin'];
-
-/** The modules of the four protocols: their cores and their real-time steps, without sockets beneath. */
-const FOUR_PROTOCOLS = ['raft', 'watercraft', 'itchain', 'pocket'].flatMap((key) => [key, `step-${key}`]);
-
 /**
  * In the queue's order: quick checks that often fail, then the longest parts, so that short ones fill the end.
  * @type {Record<string, Part>}
  */
 export const PARTS = {
   lint: { title: 'Biome and rustfmt', tiers: ['short'], needs: ['packages'], run: lint },
-  modules: {
-    title: 'The wasm modules compile without warnings',
-    tiers: ['short', 'long'],
-    needs: ['modules'],
-    shortNeeds: () => FOUR_PROTOCOLS,
-    run: modules,
-  },
-  types: { title: 'The types of the JavaScript', tiers: ['short'], needs: [...TYPED, 'packages'], run: types },
-  handbook: {
-    title: 'The handbook and its figures',
-    tiers: ['short'],
-    needs: ['handbook'],
-    run: async () => ({ passed: await handbook(), failed: 0 }),
-  },
+  types: { title: 'The types of the JavaScript', tiers: ['short'], needs: ['build'], run: types },
   rust: {
     title: 'The native tests',
     tiers: ['short', 'long'],
     needs: ['program', 'packages'],
+    shortNeeds: [],
     lock: 'cargo',
     run: nativeTests,
   },
   e2e: {
     title: 'The page and the runtime in a browser',
     tiers: ['short', 'long'],
-    needs: ['bundle', 'handbook', 'example', 'frames', 'browsers'],
-    shortNeeds: () => [...FOUR_PROTOCOLS, ...TYPED, 'trace', 'page', 'element', 'handbook', 'frames', 'browsers'],
+    needs: ['package', 'program', 'example', 'frames', 'browsers'],
+    shortNeeds: ['build', 'browsers'],
     folders: ['tests/page/browser', 'tests/runtime/browser'],
     hasHeaders: true,
     lock: 'processors',
@@ -88,15 +69,15 @@ export const PARTS = {
   package: {
     title: 'The tarball, installed and run with npx',
     tiers: ['long'],
-    needs: ['tarball', 'packages', 'program', 'browsers', 'go'],
+    needs: ['package', 'program', 'browsers', 'go'],
     folders: ['tests/package/tarball'],
     run: (files) => nodeTests(files, { together: 1 }),
   },
   node: {
     title: 'The JavaScript under Node.js',
     tiers: ['short', 'long'],
-    needs: ['bundle', 'handbook', 'program'],
-    shortNeeds: () => ['packages', ...ofTier(testFilesIn(NODE_FOLDERS)).flatMap((file) => headerOf(file).needs)],
+    needs: ['package', 'program'],
+    shortNeeds: ['build'],
     folders: NODE_FOLDERS,
     hasHeaders: true,
     lock: 'processors',
@@ -105,7 +86,7 @@ export const PARTS = {
   go: {
     title: 'WASI programs and the command go',
     tiers: ['long'],
-    needs: ['bundle', 'program', 'auditor', 'browsers', 'go'],
+    needs: ['build', 'program', 'auditor', 'browsers', 'go'],
     folders: ['tests/go'],
     lock: 'processors',
     run: goTests,
@@ -114,7 +95,7 @@ export const PARTS = {
   upgrades: {
     title: 'What earlier releases have stored',
     tiers: ['long'],
-    needs: ['program', 'bundle'],
+    needs: ['program', 'build'],
     folders: ['tests/upgrades'],
     run: nodeTests,
   },
@@ -128,7 +109,7 @@ export const PARTS = {
   checkout: {
     title: 'The README’s commands in the checkout',
     tiers: ['long'],
-    needs: ['tarball', 'browsers'],
+    needs: ['package', 'browsers'],
     folders: ['tests/package/checkout'],
     // It damages the npm program in pkg/ and builds it again, and the parts with this lock run that program.
     lock: 'processors',
@@ -147,7 +128,7 @@ export const PARTS = {
   webkit: {
     title: 'A journey in WebKit',
     tiers: ['long'],
-    needs: ['bundle'],
+    needs: ['package'],
     folders: ['tests/page/webkit'],
     run: webkitTests,
   },
@@ -155,7 +136,7 @@ export const PARTS = {
   detection: {
     title: 'The planted bugs are found',
     tiers: [],
-    needs: ['program', 'modules'],
+    needs: ['program', 'package'],
     lock: 'processors',
     run: detectionTests,
   },
@@ -178,7 +159,7 @@ export const PARTS = {
   access: {
     title: 'axe in every view and size',
     tiers: [],
-    needs: ['bundle', 'browsers'],
+    needs: ['package', 'browsers'],
     folders: ['tests/page/access'],
     lock: 'processors',
     run: (files) => nodeTests(files, { isFull: true }),
@@ -193,7 +174,7 @@ export const PARTS = {
   hosts: {
     title: 'The element in frameworks, bundlers and sites',
     tiers: [],
-    needs: ['tarball', 'packages', 'browsers', 'frameworks'],
+    needs: ['package', 'browsers', 'frameworks'],
     folders: ['tests/package/hosts'],
     run: (files) => nodeTests(files, { isFull: true }),
   },
@@ -217,11 +198,11 @@ export function partsAt(operands) {
   for (const [name, part] of Object.entries(PARTS)) {
     const files = testFilesIn(part.folders ?? []).filter((file) => chosen.includes(file));
     if (files.length === 0) continue;
-    const tools = part.needs.includes('browsers') ? ['packages', 'browsers'] : ['packages'];
+    const tools = part.needs.includes('browsers') ? ['build', 'browsers'] : ['build'];
     // A header leaves out what only the tests of a release job load.
     const isDeclared = part.hasHeaders && !isFull();
     const needs = isDeclared ? [...tools, ...files.flatMap((file) => headerOf(file).needs)] : part.needs;
-    parts[name] = { ...part, needs, shortNeeds: () => needs, run: () => part.run(files) };
+    parts[name] = { ...part, needs, shortNeeds: needs, run: () => part.run(files) };
   }
   return parts;
 }
@@ -240,7 +221,7 @@ export function publicDataPart(folder) {
   return {
     title: 'Public data',
     tiers: [],
-    needs: ['program', 'modules'],
+    needs: ['program', 'package'],
     run: () => run(process.execPath, args).then(countExit),
   };
 }

@@ -4,13 +4,13 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { commandLine } from '../build/index.mjs';
+import { commandLine, moduleOf } from '../build/index.mjs';
+import { openModule } from '../build/module-list.mjs';
 import { inspect } from './public-data/folder.mjs';
 import { historyChecks } from './public-data/histories.mjs';
 import { itfChecks } from './public-data/itf.mjs';
 import { raftLogChecks } from './public-data/raft-log.mjs';
-import { ROOT, Stop, heading, say, seconds } from '../shell.mjs';
+import { Stop, heading, say, seconds } from '../shell.mjs';
 
 /**
  * @typedef {object} Check
@@ -84,11 +84,9 @@ function cliOf(program) {
 
 /** @returns {Promise<Context['withCore']>} */
 async function loadCore() {
-  const folder = path.join(ROOT, 'pkg', 'wasm', 'trace');
-  const wasm = path.join(folder, 'core_bg.wasm');
-  if (!existsSync(wasm)) throw new Stop('The wasm module for traces is not built. Run `npm run build` first.');
-  const { Core, initSync } = await import(pathToFileURL(path.join(folder, 'core.js')).href);
-  initSync({ module: readFileSync(wasm) });
+  if (!existsSync(moduleOf('trace')))
+    throw new Stop('The wasm module for traces is not built. Run `npm run build` first.');
+  const { Core } = await openModule('trace');
   return (trace, use) => {
     const core = new Core(trace, undefined, false);
     try {

@@ -35,7 +35,6 @@ export async function main({ values: { tarball, seed: given }, positionals }) {
   const status = await runParts(parts, {
     notRun: others.length > 0 ? [others.join(', ')] : [],
     tarball,
-    mode: 'release',
   });
   if (status !== 0) say(repeat);
   return status;

@@ -1,4 +1,4 @@
-// Builds the program with Wasmtime, as `cargo install` does but without optimising it, and tests it.
+// Builds the program with Wasmtime, as `cargo install --features jit` does but without optimising it, and tests it.
 
 import { jsonLines } from '../cli.mjs';
 import { must } from '../shell.mjs';
@@ -10,7 +10,7 @@ import { nodeTests } from './node-tests.mjs';
 /** @param {string[]} files @returns {Promise<Count>} */
 export async function wasmtimeTests(files) {
   // With an example, dependencies get the features that they have in tests, so the engine is not compiled again.
-  const targets = ['--features', 'cli', '--bin', 'consensus-lab', '--example', 'raft_step'];
+  const targets = ['--features', 'jit', '--bin', 'consensus-lab', '--example', 'raft_step'];
   const build = ['build', '--quiet', ...targets, '--message-format=json-render-diagnostics'];
   const { output } = await must('Compiling the program with Wasmtime', 'cargo', build, { mode: 'quiet' });
   /** @type {Artifact[]} */

@@ -41,12 +41,11 @@ fn loader(runtime: impl Runtime + 'static) -> Loader {
     #[cfg(not(target_os = "wasi"))]
     if file.as_os_str().is_empty() {
         crate::watchdog::start();
-        return Loader::with_linked_engine(runtime).with_wasi();
+        return Loader::with_linked_engine(runtime);
     }
     Loader::new(runtime, move || {
         fs::read(&file).map_err(|error| format!("the JavaScript engine {} cannot be read: {error}", file.display()))
     })
-    .with_wasi()
 }
 
 /// Reads at most one byte more than the loader accepts.

@@ -35,9 +35,6 @@ const OBSERVATIONS_BYTES_MAX: usize = 256 << 10;
 /// More than `reads.js` needs to use up its budget.
 const RESUMPTIONS_MAX: usize = 100;
 
-/// The type of [`inspect`]. A module that never names that function leaves all of this out of its download.
-pub type Inspect = fn(&Arc<Plugin>) -> Option<Box<dyn Inspector>>;
-
 pub fn inspect(plugin: &Arc<Plugin>) -> Option<Box<dyn Inspector>> {
     let program = plugin.program();
     // An editor takes a lone carriage return for the end of a line too.

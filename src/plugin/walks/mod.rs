@@ -69,9 +69,6 @@ const NO_PROGRESS_CHECKS: &str =
 /// Sends a line of JSON to the process of `src/npm/trusted.js`, and returns its answer or the reason why there is none.
 pub type TrustedEngine = fn(&str) -> Result<String, String>;
 
-/// The type of [`walker`]. A module that never names that function leaves all of this out of its download.
-pub type Walk = fn(&Arc<Plugin>) -> Option<Box<dyn Walker>>;
-
 pub fn walker(plugin: &Arc<Plugin>) -> Option<Box<dyn Walker>> {
     let program = plugin.program();
     program.source.as_ref()?;

@@ -18,7 +18,7 @@ pub fn context<P: Protocol>(config: &Config, plugin: PluginInfo<'_>) -> Result<C
     }
     let mut ctx = Context::<P>::new(member(&roster, &config.name)?, Arc::new(roster));
     let mut configured = Vec::new();
-    for name in &config.configured {
+    for name in config.configured.as_ref().unwrap_or(&config.members) {
         configured.push(member(&ctx.roster, name)?);
     }
     ctx.cluster = configured.into();

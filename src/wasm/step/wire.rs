@@ -3,16 +3,16 @@
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// What a node starts from.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
+/// What a node starts from. Only `name` and `members` are needed.
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
 pub struct Config {
     pub name: String,
     pub members: Vec<String>,
     /// The names that the cluster has gained since its start.
     pub added: Vec<String>,
-    /// The node's initial membership.
-    pub configured: Vec<String>,
+    /// The node's initial membership, unless that is `members`.
+    pub configured: Option<Vec<String>>,
     pub contact: Option<String>,
     pub rules: Vec<(String, bool)>,
     pub params: Vec<(String, String)>,

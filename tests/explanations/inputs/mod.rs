@@ -41,7 +41,7 @@ fn text_of(path: &Path) -> String {
 
 /// A registry with one plug-in, which is JavaScript or a wasm module.
 pub fn registry_of(code: &[u8]) -> Registry {
-    static LOADER: LazyLock<Loader> = LazyLock::new(|| Loader::with_linked_engine(Interpreter).with_wasi());
+    static LOADER: LazyLock<Loader> = LazyLock::new(|| Loader::with_linked_engine(Interpreter));
     let registered = LOADER.load(code).and_then(|plugin| plugin.register(Registry::new()));
     registered.unwrap_or_else(|failure| panic!("{failure}"))
 }

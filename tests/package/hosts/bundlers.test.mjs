@@ -139,14 +139,14 @@ eachBrowser('an entry point for one protocol leaves out the others, and says so'
   });
   succeed('node build.mjs', folder);
   const bytes = filesUnder(path.join(folder, 'dist')).reduce((sum, file) => sum + statSync(file).size, 0);
-  // CI holds this estimate to a budget.
+  // The benchmark `sizes` reports this estimate.
   assert.ok(bytes <= 1.02 * copiedBytes('only-raft.js'), `${bytes} bytes`);
   const modulesUnder = (root) => filesUnder(root).filter((file) => file.endsWith('.wasm'));
   const copies = modulesUnder(path.join(folder, 'dist')).map((file) => readFileSync(file));
   const copied = modulesUnder(path.join(FOLDER, 'node_modules', 'consensus-lab', 'wasm'))
     .filter((file) => copies.some((copy) => copy.equals(readFileSync(file))))
     .map((file) => path.basename(path.dirname(file)));
-  assert.deepEqual(copied.sort(), ['raft', 'raft-sockets', 'trace']);
+  assert.deepEqual(copied.sort(), ['lab', 'raft', 'trace']);
   const page = await open(`/tests/package/hosts/built/bundlers/only-${browserName}/dist/`);
   await assertLive(page);
   const message = await page.$eval('consensus-lab', (element) => {

@@ -130,7 +130,7 @@ function tool(name, { command: [program, ...args], page, text, files }) {
     assert.equal(good.status, 0, good.words);
     assertFigure(name, readFileSync(path.join(good.site, 'index.html'), 'utf8'));
     address ??= publish(good.site);
-    assertShips(good.site, ['watercraft']);
+    assertShips(good.site, ['lab']);
     const shown = await open(address);
     await assertTryIt(shown);
     await assertLive(shown, 'watercraft');

@@ -45,7 +45,7 @@ export function assertRejected({ status, words }, file, text) {
   assert.notEqual(status, 0, words);
 }
 
-/** Checks that a built site has the cores of just these protocols, and no scenario. @param {string} site @param {string[]} keys */
+/** Checks that a built site has just these modules, and no scenario. @param {string} site @param {string[]} keys */
 export function assertShips(site, keys) {
   const cores = globSync('**/wasm/*/core_bg.wasm', { cwd: site }).map((file) => path.basename(path.dirname(file)));
   assert.deepEqual(cores.sort(), keys);

@@ -169,7 +169,7 @@ for (const [name, site] of Object.entries(SITES)) {
     const [figure = ''] = /<consensus-lab[\s\S]*?<\/consensus-lab>/.exec(html) ?? [];
     assert.match(figure, /<th scope="?row"?>b</);
     // VitePress's site also has a handwritten element, which names a scenario.
-    if (!name.startsWith('VitePress')) assertShips(path.join(folder, 'dist'), ['raft']);
+    if (!name.startsWith('VitePress')) assertShips(path.join(folder, 'dist'), ['lab', 'raft']);
     const page = await open(base);
     await assertTryIt(page);
     await assertLive(page);

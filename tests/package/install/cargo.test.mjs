@@ -55,8 +55,11 @@ async function browserModule(features) {
   return glue;
 }
 
-test('a browser build with the default features exports Core', async () => {
-  const { Core, Checker } = await browserModule([]);
+test('a browser build with the default features exports Core and Step', async () => {
+  const { Core, Step, Checker } = await browserModule([]);
   assert.equal(new Core('protocol raft\nnodes a b c\n', '1', false).setup().protocol.key, 'raft');
+  const node = new Step('raft', JSON.stringify({ name: 'a', members: ['a', 'b', 'c'] }));
+  node.step('timer', 'no_leader', '');
+  assert.match(node.output(), /^send\nb\n/m);
   assert.equal(Checker, undefined);
 });

@@ -44,10 +44,11 @@ const IMPORTS = `${resolving('default')}
 import 'consensus-lab';
 import { protocols, version } from 'consensus-lab/protocols';
 const modules = [];
-for (const { key } of protocols) {
-  const { default: init, Core } = await import('consensus-lab/core/' + key);
-  await init();
-  modules.push(new Core('', '1', false).setup().module);
+for (const { card, transport, glue, module } of protocols) {
+  const { initSync, Core } = await glue();
+  initSync({ module: readFileSync(module) });
+  const over = transport === 'direct' ? '' : ' transport ' + transport;
+  modules.push(new Core(['protocol ' + card.key, over, 'nodes a b'].join('\\n'), '1', false).setup().module);
 }
 console.log(JSON.stringify({ version, modules, keys: protocols.map(({ key }) => key) }));`;
 

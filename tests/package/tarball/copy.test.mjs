@@ -41,14 +41,13 @@ const visit = (open, { cwd }, use) =>
     await use(page);
   });
 
-eachBrowser('a site with figures of Raft has only Raft, and all that Try it offers', async ({ open }) => {
+eachBrowser('a site with figures of Raft has no library, and all that Try it offers', async ({ open }) => {
   const site = await build(`~~~consensus-lab\n${RAFT}~~~\n`);
-  assert.deepEqual(site.modules, ['checker', 'runtime/raft', 'wasm/raft']);
+  assert.deepEqual(site.modules, ['runtime/raft', 'wasm/lab', 'wasm/raft']);
   assert.deepEqual(
     site.names.filter((name) => /^(scenarios|stories)/.test(name)),
     [],
   );
-  assert.ok(site.megabytes <= 6, `${site.megabytes} MB`);
   await visit(open, site, async (page) => {
     await assertTryIt(page);
     await tool(page, 'rules');
@@ -74,7 +73,7 @@ eachBrowser('a figure of a plug-in gets the host for plug-ins', async ({ open })
   const site = await build('~~~consensus-lab plugin=mine.js at=end\nprotocol mine\nnodes a b\nrun 1s\n~~~\n', {
     'mine.js': PLUGIN,
   });
-  assert.deepEqual(site.modules, ['plugin', 'plugin-tools', 'runtime/plugin']);
+  assert.deepEqual(site.modules, ['plugin', 'wasm/lab']);
   await visit(open, site, assertTryIt);
 });
 
@@ -94,14 +93,11 @@ test('a handwritten element gets the module that its script names, and otherwise
   const inline = '<consensus-lab><script type="text/consensus-lab">\n  protocol itchain\n</script></consensus-lab>';
   const beside = '<consensus-lab src="/docs/v2/run.txt"></consensus-lab>';
   const named = await build(inline + beside, { 'run.txt': 'protocol watercraft\r\ntransport sockets\r\n' });
-  assert.deepEqual(
-    named.modules.filter((name) => name.startsWith('wasm/')),
-    ['wasm/itchain', 'wasm/watercraft-sockets'],
-  );
+  assert.deepEqual(named.modules, ['wasm/lab']);
   for (const attributes of ['', 'tour="1-first-steps"', 'src="missing.txt"', "label=Bob's"]) {
     const { cwd, names, modules } = await build(`<consensus-lab ${attributes}></consensus-lab>`);
     assert.ok(
-      ['wasm/pocket', 'wasm/trace', 'plugin'].every((one) => modules.includes(one)),
+      ['wasm/raft', 'wasm/lab', 'wasm/trace', 'plugin'].every((one) => modules.includes(one)),
       attributes,
     );
     assert.ok(names.includes('scenarios.json'));

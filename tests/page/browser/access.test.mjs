@@ -1,6 +1,4 @@
 // Accessibility: keyboard-only use, screen readers, phones and dark mode.
-//
-// Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { sampled } from '../../../xtask/test/tier.mjs';

@@ -1,6 +1,4 @@
 // The element shows its author's run, and looks the same, whatever the page around it does.
-//
-// Needs: element, raft, watercraft, plugin
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

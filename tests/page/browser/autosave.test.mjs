@@ -1,7 +1,5 @@
 // The runs that the lab page saves in the browser: a reload restores them in every tab, bad stored data is handled, and
 // embeds save nothing.
-//
-// Needs: page, raft, watercraft, checker, editor, step-raft
 
 import assert from 'node:assert/strict';
 import { sampled } from '../../../xtask/test/tier.mjs';

@@ -1,6 +1,4 @@
 // Going back, acting again, and comparing the branches that result.
-//
-// Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // The table of a card, as it is seen and as it is read out.
-//
-// Needs: page, element, raft, step-raft
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // The model checker in the page: with a rule turned off, it finds and plays the shortest counterexample.
-//
-// Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { RAFT_RUN, LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

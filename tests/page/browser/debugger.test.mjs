@@ -1,6 +1,4 @@
 // Debugging one's own protocol in the page: find a failure, read its steps and lines, fix it, and search again.
-//
-// Needs: page, watercraft, checker, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { GENEROUS, LOCK, TWO_HOLDERS } from '../../support/lock.mjs';

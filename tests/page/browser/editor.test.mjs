@@ -1,6 +1,4 @@
 // The script editor: diagnostics, completions, and the fallback to a plain text field.
-//
-// Needs: page, raft, watercraft, editor
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // The element in a host page: it loads lazily, cleans up on removal and does not affect the page.
-//
-// Needs: watercraft
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

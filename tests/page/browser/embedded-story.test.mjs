@@ -1,6 +1,4 @@
 // A story in a host page: its title, its cards and one time line.
-//
-// Needs: raft, checker
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
@@ -74,7 +72,7 @@ eachBrowser('a story that violates an invariant has no status line, and loads no
         .map(({ textContent }) => textContent),
     ),
   ).deepEqual(['An old value', 'Try it', 'Back', 'Forward']);
-  const checker = asked.filter((name) => name.startsWith('/pkg/checker/'));
+  const checker = asked.filter((name) => name === '/pkg/wasm/lab/core_bg.wasm');
   assert.deepEqual(checker, []);
 });
 

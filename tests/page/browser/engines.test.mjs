@@ -1,6 +1,4 @@
 // Workers: a failure is shown as a fault, a hundred can run at once, and bad input starts none.
-//
-// Needs: watercraft
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // Failures of the lab itself: the page shows an error, does not hang, and offers a way to recover.
-//
-// Needs: page, raft, watercraft, step-raft
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

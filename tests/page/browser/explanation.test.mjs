@@ -1,6 +1,4 @@
 // How a failure happened: the Why tab beside One table and the cards, Space-time, an embed, a slide and a phone.
-//
-// Needs: page, element, raft, watercraft, itchain, raft-sockets, checker, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { sampled } from '../../../xtask/test/tier.mjs';
@@ -268,30 +266,23 @@ eachBrowser('a violation that names no cell marks its node, and its value once i
   await poll(() => textsOf(page, 'tr:has(td.failed) th')).deepEqual(['b']);
 });
 
-for (const [head, condition, folder] of [
-  ['protocol raft', 'role a is follower', 'checker'],
-  ['protocol raft\ntransport sockets', 'role a is follower', 'checker'],
-  ['protocol paxos', 'chosen a is x', 'plugin-tools'],
-])
-  eachBrowser(
-    `without the module “${folder}” an embed of ${head.replace('\n', ', ')} says what is wrong, and can try again`,
-    async ({ open, intercept }) => {
-      intercept((file) => (file.startsWith(`/pkg/${folder}/`) ? { status: 503, body: '' } : undefined));
-      const page = await open('/tests/data/pages/blank.html');
-      await page.evaluate(async (script) => {
-        await import('/pkg/element.js');
-        document.body.innerHTML = '<consensus-lab start-at="first-failure" view="over-time"></consensus-lab>';
-        document.body.firstChild.script = script;
-      }, `${head}\nnodes a b\nat 1s crash a\nrun 2s\nexpect ${condition} else "a is down"`);
-      await until(page, ({ shadowRoot }) =>
-        /not explained/.test(shadowRoot?.querySelector('.explanation')?.textContent),
-      );
-      await poll(() => textOf(page, '.explanation h3')).equal('a is down');
-      intercept(() => undefined);
-      await press(page, '.explanation-how .link');
-      // The tables that were shown meanwhile stay, until the steps are asked for.
-      await press(page, '.show-steps');
-      await until(page, ({ shadowRoot }) => /a crashes/.test(shadowRoot.querySelector('.steps-rows')?.textContent));
-    },
-    { allowed: [/503|Loading/] },
-  );
+eachBrowser(
+  'without the module “lab” an embed of Raft says what is wrong, and can try again',
+  async ({ open, intercept }) => {
+    intercept((file) => (file.startsWith('/pkg/wasm/lab/') ? { status: 503, body: '' } : undefined));
+    const page = await open('/tests/data/pages/blank.html');
+    await page.evaluate(async (script) => {
+      await import('/pkg/element.js');
+      document.body.innerHTML = '<consensus-lab start-at="first-failure" view="over-time"></consensus-lab>';
+      document.body.firstChild.script = script;
+    }, 'protocol raft\nnodes a b\nat 1s crash a\nrun 2s\nexpect role a is follower else "a is down"');
+    await until(page, ({ shadowRoot }) => /not explained/.test(shadowRoot?.querySelector('.explanation')?.textContent));
+    await poll(() => textOf(page, '.explanation h3')).equal('a is down');
+    intercept(() => undefined);
+    await press(page, '.explanation-how .link');
+    // The tables that were shown meanwhile stay, until the steps are asked for.
+    await press(page, '.show-steps');
+    await until(page, ({ shadowRoot }) => /a crashes/.test(shadowRoot.querySelector('.steps-rows')?.textContent));
+  },
+  { allowed: [/503|Loading/] },
+);

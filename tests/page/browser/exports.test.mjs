@@ -1,15 +1,16 @@
 // The page's exports of a run are the cards that `consensus-lab render` writes.
 //
-// Needs: page, raft, checker, editor, program
+// Needs: program
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { commandLine } from '../../../xtask/build/index.mjs';
+import { runsLong } from '../../../xtask/test/tier.mjs';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, openExports, until } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
-const PROGRAM = await commandLine();
+const PROGRAM = runsLong() ? await commandLine() : '';
 const STORY = 'raft/story-majority';
 
 const rendered = (format) =>

@@ -1,18 +1,19 @@
 // A figure from `consensus-lab render` gets its controls without the engine, and its lab shows the same run.
 //
-// Needs: element, raft, pocket, checker, program
+// Needs: program
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { commandLine } from '../../../xtask/build/index.mjs';
+import { runsLong } from '../../../xtask/test/tier.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { assertLight, headlinesInView, pressInFigure } from '../../support/browser/figure.mjs';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drawn, pageOverflow, textsOf, until, untilInShadow } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
-const PROGRAM = await commandLine();
+const PROGRAM = runsLong() ? await commandLine() : '';
 const PAGE = '/tests/data/pages/blank.html';
 const BLOCKS = [
   'src=raft/fig-8.txt at=first-failure',
@@ -52,7 +53,7 @@ async function addScript(page) {
 const openFigure = async (...args) => addScript(await openStatic(...args));
 const selectedIn = (page) => page.$eval('.lab-controls >>> .pin[aria-current]', (pin) => pin.textContent);
 
-eachBrowser.main('a figure gets its controls without the engine, and nothing moves', async (scene) => {
+eachBrowser.both('a figure gets its controls without the engine, and nothing moves', async (scene) => {
   const page = await openStatic(scene, `${STYLED}${dayFigure()}<p>Words behind it.</p>`);
   const layout = () =>
     page.$$eval('body *', (all) =>
@@ -94,7 +95,7 @@ eachBrowser('a scroll that stalls on its way keeps the card that was pressed', a
   await poll(() => selectedIn(page)).equal('2', 'the reader takes over');
 });
 
-eachBrowser.main('Try it opens the lab at the selected card, and the reader can act there', async (scene) => {
+eachBrowser.both('Try it opens the lab at the selected card, and the reader can act there', async (scene) => {
   const page = await openFigure(scene, STYLED + dayFigure());
   await pressInFigure(page, '.pin:nth-of-type(4)');
   await pressInFigure(page, '.try-it');
@@ -197,7 +198,7 @@ function shownIn(table, caption) {
   };
 }
 
-eachBrowser.short('the lab that a script asks for has the figure’s headers, cells and captions', async (scene) => {
+eachBrowser('the lab that a script asks for has the figure’s headers, cells and captions', async (scene) => {
   const figures = rendered(BLOCKS.map((options) => `~~~consensus-lab ${options}\n~~~\n\n`).join(''));
   const page = await openFigure(scene, STYLED + figures, { height: 2600 });
   await page.evaluate(`window.shownIn = ${shownIn}`);

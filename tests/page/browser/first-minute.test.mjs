@@ -1,6 +1,4 @@
 // A newcomer's first minute: a table before any script runs, a story driven by one button, and no layout shifts.
-//
-// Needs: page, raft, watercraft, step-raft
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, RAFT_RUN, LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // The frame around the views: the screen of a run, the drawer, the time line, phone and embed.
-//
-// Needs: page, raft, watercraft, editor
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, RAFT_RUN, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

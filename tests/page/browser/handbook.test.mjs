@@ -1,7 +1,7 @@
 // The built handbook: search, navigation without JavaScript, the phone layout, and its links.
 // To run this file alone, first run `npm run handbook`.
 //
-// Needs: page, element, raft, checker, plugin, plugin-tools, handbook
+// Needs: package
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -94,23 +94,20 @@ eachBrowser.slow(
   WITHOUT_SCRIPTS,
 );
 
-eachBrowser.short(
-  'a figure of the handbook steps through its tables on a phone, without the engine',
-  async ({ open }) => {
-    const page = await open(`${HANDBOOK}handbook/first-minute.html`, PHONE);
-    const lab = await page.$('consensus-lab');
-    await lab.scrollIntoView();
-    await poll(() => headlinesInView(page)).deepEqual(['Michel is elected']);
-    await pressInFigure(page, '.forward');
-    await poll(() => headlinesInView(page)).deepEqual(['A write reaches every node']);
-    await page.keyboard.press('ArrowRight');
-    await poll(() => headlinesInView(page)).deepEqual(['Michel crashes']);
-    await drawn(page);
-    const overflow = await pageOverflow(page);
-    assert.equal(overflow, 0);
-    await assertLight(page);
-  },
-);
+eachBrowser('a figure of the handbook steps through its tables on a phone, without the engine', async ({ open }) => {
+  const page = await open(`${HANDBOOK}handbook/first-minute.html`, PHONE);
+  const lab = await page.$('consensus-lab');
+  await lab.scrollIntoView();
+  await poll(() => headlinesInView(page)).deepEqual(['Michel is elected']);
+  await pressInFigure(page, '.forward');
+  await poll(() => headlinesInView(page)).deepEqual(['A write reaches every node']);
+  await page.keyboard.press('ArrowRight');
+  await poll(() => headlinesInView(page)).deepEqual(['Michel crashes']);
+  await drawn(page);
+  const overflow = await pageOverflow(page);
+  assert.equal(overflow, 0);
+  await assertLight(page);
+});
 
 eachBrowser('a library scenario is told in the chapter’s own tables, and shows its failure', async ({ open }) => {
   const page = await open(`${HANDBOOK}handbook/raft-commit.html`, PHONE);

@@ -1,6 +1,4 @@
 // The cluster's status in the view One table, with all controls and with few.
-//
-// Needs: element, raft
 
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, textOf, until } from '../../support/browser/lab.mjs';

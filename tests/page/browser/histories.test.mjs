@@ -1,6 +1,4 @@
 // Users' files in the page: Jepsen's histories, and scripts in other encodings.
-//
-// Needs: page, raft, trace, editor
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, eachBrowser } from '../../support/browser/harness.mjs';

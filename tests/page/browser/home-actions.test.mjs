@@ -1,6 +1,4 @@
 // Where an action on the home screen lands, and how the keyboard gets to it.
-//
-// Needs: page, raft, itchain, step-raft, step-itchain
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';

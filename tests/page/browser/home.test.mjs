@@ -1,6 +1,4 @@
 // The home screen: real workers, the declared actions, and the ways to the rest of the page.
-//
-// Needs: page, raft, watercraft, itchain, pocket, step-raft, step-watercraft, step-itchain, step-pocket
 
 import assert from 'node:assert/strict';
 import { allHomes } from '../../../xtask/build/homes.mjs';

@@ -1,7 +1,5 @@
 // The element in a host page: it reserves its space, loads lazily, suspends when out of view, works under a strict
 // Content Security Policy, and runs from a file URL.
-//
-// Needs: single, raft, watercraft, raft-sockets
 
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -130,7 +128,7 @@ eachBrowser('a lab is prefetched, and takes the values that are set while it loa
     scrollBy(0, element.getBoundingClientRect().top - 2.5 * innerHeight);
   });
   await fetched;
-  assert.deepEqual(cores(), ['/pkg/wasm/raft-sockets/core_bg.wasm']);
+  assert.deepEqual(cores(), ['/pkg/wasm/lab/core_bg.wasm']);
 
   await page.$eval('consensus-lab', (element) => element.scrollIntoView());
   await page.waitForSelector('consensus-lab >>> p', { visible: true });

@@ -1,6 +1,4 @@
 // The Inside view: a protocol's sheets, here the blocks of it-chain.
-//
-// Needs: page, watercraft, itchain, checker
 
 import assert from 'node:assert/strict';
 import { LIVE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,7 +1,5 @@
 // Keyboard handling in host pages that navigate with the same keys: mdBook with arrows, Material for MkDocs with `.`
 // and `,`, slides with the space bar.
-//
-// Needs: watercraft
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // Browsers keep a large IndexedDB value in a file, and may deliver it after its transaction has completed.
-//
-// Needs: page
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // Layout: the table gets its budgeted space at each size, and no popover leaves the window.
-//
-// Needs: page, raft, watercraft, itchain, pocket, checker
 
 import assert from 'node:assert/strict';
 import { BUDGETS, SMALL } from '../../support/browser/budgets.mjs';

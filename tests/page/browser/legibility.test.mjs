@@ -1,6 +1,4 @@
 // No text is clipped or overlapping, at the failure of any broken scenario or shipped counterexample.
-//
-// Needs: page, raft, itchain, pocket, checker, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';

@@ -1,6 +1,4 @@
 // Lessons on the page: addresses, questions, goals, progress, sharing and presenting.
-//
-// Needs: page, raft, watercraft, itchain, pocket, checker, editor, plugin, step-raft, step-watercraft, step-itchain, step-pocket
 
 import assert from 'node:assert/strict';
 import { cardsOf } from '../../../www/lab/run/lessons/address.js';

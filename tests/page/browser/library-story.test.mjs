@@ -1,6 +1,4 @@
 // A story of the library is embedded with the viewer alone, and has the cards that its lab would show.
-//
-// Needs: element, raft, checker
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

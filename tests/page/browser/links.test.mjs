@@ -1,6 +1,4 @@
 // Links that cannot be opened, that differ, or that arrive while the page shows something else.
-//
-// Needs: page, raft, watercraft, itchain
 
 import assert from 'node:assert/strict';
 import { readLink, writeLink } from '../../../www/lab/run/saved/link.js';

@@ -1,6 +1,4 @@
 // The live cluster that the page opens with: its nodes, faults and size.
-//
-// Needs: page, raft, watercraft
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // A run that is longer than what the page plays at once.
-//
-// Needs: page, element, raft, editor, checker
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';

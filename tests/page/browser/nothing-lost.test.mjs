@@ -1,6 +1,4 @@
 // The page keeps what the user has typed or done: across a closed tab, a bad file and “Start again”.
-//
-// Needs: page, raft, watercraft, checker, editor, plugin, plugin-tools, trace, step-raft, step-watercraft
 
 import assert from 'node:assert/strict';
 import { chooseListed, draftTexts, laterVisit, openRunList } from '../../support/browser/drafts.mjs';

@@ -1,6 +1,4 @@
 // Over time: the strip of tables, and the explanation of a violation.
-//
-// Needs: page, element, raft, watercraft, pocket, checker, plugin
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

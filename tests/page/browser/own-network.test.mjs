@@ -1,6 +1,6 @@
 // A user's own network in the page: frames from a file, from `serve` and from a script, and a wrapped class.
 //
-// Needs: page, element, raft, trace, plugin, plugin-tools, program
+// Needs: program
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -1,6 +1,6 @@
 // A protocol from another crate, examples/own-protocol, loaded by URL into the element and the lab page.
 //
-// Needs: page, raft, watercraft, checker, editor, example
+// Needs: example
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -85,7 +85,7 @@ eachBrowser.both('a custom core plays the same run in workers and in the page', 
   assert.equal(errorInPage, '');
   const inPage = await finish(page);
   assert.deepEqual(inPage, { ...inWorkers, engine: 'in-page' });
-  const builtIn = scene.asked.filter((path) => /^\/pkg\/(wasm|checker|editor)\/.*\.wasm$/.test(path));
+  const builtIn = scene.asked.filter((path) => /^\/pkg\/wasm\/.*\.wasm$/.test(path));
   assert.deepEqual(builtIn, []);
 
   // A module loaded by one element is not visible to the next.

@@ -1,6 +1,4 @@
 // The npm package embedded in a host page: only pkg/ is loaded.
-//
-// Needs: page, element, watercraft
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

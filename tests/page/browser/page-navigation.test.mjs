@@ -1,6 +1,4 @@
 // Moving between the runs of the lab page: by address, from the list, through a lesson and out of it.
-//
-// Needs: page, raft, watercraft, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // The cluster picture agrees with the tables on names, roles, stopped nodes, cut links and messages in flight.
-//
-// Needs: page, raft, watercraft, itchain, checker
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

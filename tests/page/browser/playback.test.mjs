@@ -1,6 +1,4 @@
 // Playing, stepping and dragging: what is shown stays consistent at every speed.
-//
-// Needs: page, raft, watercraft
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,6 @@
 // Protocol plug-ins in the page: shipped ones, the editor, links that carry code, and code that misbehaves.
 //
-// Needs: page, element, raft, watercraft, checker, editor, plugin, plugin-tools, step-raft, program
+// Needs: program
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

@@ -1,6 +1,4 @@
 // Slides in an embedded element: a lesson, or selected frames.
-//
-// Needs: element, raft, checker
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // Writing a story: `consensus-lab serve` follows its file, and the page's editor keeps the place too.
-//
-// Needs: page, raft, watercraft, editor
 
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drop, openEditor, press, reload, textOf, until, write } from '../../support/browser/lab.mjs';

@@ -1,6 +1,4 @@
 // What an element puts on paper: its static figure if it has one, and otherwise all its cards.
-//
-// Needs: element, raft
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

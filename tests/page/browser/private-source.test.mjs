@@ -1,6 +1,4 @@
 // A protocol's source leaves the page only when the user shares it, and stays in the browser only while saving is on.
-//
-// Needs: page, watercraft, checker, editor, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { readLink } from '../../../www/lab/run/saved/link.js';

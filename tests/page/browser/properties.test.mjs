@@ -1,6 +1,4 @@
 // Every attribute of the element has an equivalent property, and frameworks may set either at any time.
-//
-// Needs: element, raft, watercraft, raft-sockets
 
 import assert from 'node:assert/strict';
 import { ATTRIBUTES } from '../../../www/lab/element/shell/attributes.js';

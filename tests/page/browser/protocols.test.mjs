@@ -1,6 +1,4 @@
 // Switching protocols and transports, and which modules the page loads for them.
-//
-// Needs: page, raft, watercraft, raft-sockets, watercraft-sockets
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
@@ -22,8 +20,8 @@ eachBrowser.main(
           .map(({ name }) => /pkg\/wasm\/(.*)\/core_bg\.wasm$/.exec(name)?.[1])
           .filter((key) => key),
       );
-    const [first, second] = /** @type {{key: string}[]} */ (cards).map(({ key }) => key);
-    await poll(modules).deepEqual([first]);
+    const [, second] = /** @type {{key: string}[]} */ (cards).map(({ key }) => key);
+    await poll(modules).deepEqual(['lab']);
     await poll(() => page.$$eval('#protocol option', (options) => options.map((option) => option.value))).deepEqual(
       cards.map((/** @type {{key: string}} */ { key }) => key),
     );
@@ -31,7 +29,7 @@ eachBrowser.main(
     await poll(() => ask(page, ({ lab }) => lab?.setup.protocol.key)).equal(second);
     await until(page, (element) => (element.status?.frames ?? 0) > 20);
     await poll(() => ask(page, (element) => element.lab?.engine)).equal('workers');
-    await poll(modules).deepEqual([first, second]);
+    await poll(modules).deepEqual(['lab', 'raft']);
   },
 );
 

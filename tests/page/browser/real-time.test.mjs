@@ -1,7 +1,4 @@
 // The tables watching a real-time cluster, in the lab page and in an embed.
-//
-// Needs: page, element, raft, watercraft, itchain, pocket, raft-sockets, checker, plugin, step-watercraft, step-itchain
-// Needs: step-pocket, step-raft-sockets, step-plugin
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,6 +1,4 @@
 // The request form: a role as the target, a request that repeats, and what a link keeps of both.
-//
-// Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,7 +1,7 @@
 // Determinism: a run is identical in workers, in the page and natively. The native results come from
 // tests/engine/same_everywhere.rs.
 //
-// Needs: raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, itchain-sockets, plugin, frames
+// Needs: frames
 
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
@@ -41,10 +41,7 @@ const runs = (existsSync(found) ? readFileSync(found, 'utf8') : '')
  */
 async function assertSame({ open }, wanted, engine) {
   // A file that throws while loading aborts the others, whose browsers would then never be closed.
-  assert.ok(
-    wanted.length > 1,
-    `${found} is missing or empty. Run first: cargo native-test --test engine same_everywhere::`,
-  );
+  assert.ok(wanted.length > 1, `${found} is missing or empty. Run first: cargo test --test engine same_everywhere::`);
   const page = await open('/tests/data/pages/blank.html');
   const traced = await page.evaluate(traces, wanted, engine);
   assert.deepEqual(
@@ -71,13 +68,12 @@ const direct = sampled(
 const overSockets = sampled(files.filter(isOverSockets), (_, index) => index % 8 === 0);
 
 // Workers add only a protocol-independent round trip, so each scenario uses them in just one browser.
-eachBrowser.main('scenarios run as natively, nodes workers', (scene) => {
+eachBrowser.both('scenarios run as natively, nodes workers', (scene) => {
   const turn = BROWSER_NAMES.indexOf(scene.browserName);
   const own = direct.filter((_, index) => index % BROWSER_NAMES.length === turn);
   return assertSame(scene, own, 'workers');
 });
 
-// `npm test` does not build their modules.
 eachBrowser.both('scenarios over sockets run as natively, nodes workers', (scene) =>
   assertSame(scene, overSockets, 'workers'),
 );

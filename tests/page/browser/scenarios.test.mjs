@@ -1,6 +1,4 @@
 // Finding, opening and playing scenarios, and their descriptions in the page.
-//
-// Needs: page, raft, watercraft, checker, editor
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // The one screen of a run: a write followed through a partition, its link, the drawer, and the time line.
-//
-// Needs: page, element, raft, checker, step-raft
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

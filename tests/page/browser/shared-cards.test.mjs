@@ -1,6 +1,4 @@
 // A link, a reload, a saved run, an embed and an export have the cards that their author saw.
-//
-// Needs: page, element, editor, checker, plugin, plugin-tools, watercraft, raft, itchain, pocket, step-watercraft, step-raft, step-itchain, step-pocket
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';

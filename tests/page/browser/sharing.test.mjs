@@ -1,6 +1,4 @@
 // Links that the page writes, opened by another user.
-//
-// Needs: page, watercraft, checker, editor
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // What all screens of the page share: the header, the addresses, and the visitor's run behind them.
-//
-// Needs: page, raft, watercraft, checker, step-raft, step-watercraft
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // The pictures of the cards: a partition is two sides, a cross is one link, and no fault is red.
-//
-// Needs: element, raft, watercraft
 
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask } from '../../support/browser/lab.mjs';

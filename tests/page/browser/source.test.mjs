@@ -1,6 +1,4 @@
 // A served plug-in in the page: its source beside the tables, and the conflict in its client history.
-//
-// Needs: page, raft, checker, editor, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { inflateRawSync } from 'node:zlib';

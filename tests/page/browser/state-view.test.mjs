@@ -1,6 +1,4 @@
 // One table by itself, and the protocols' diagrams in the page.
-//
-// Needs: raft, watercraft, itchain, pocket
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

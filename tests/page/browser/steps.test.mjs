@@ -1,6 +1,4 @@
 // The steps of a failure that no rule prevents, in Over time.
-//
-// Needs: element, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { relay } from '../../support/relay.mjs';

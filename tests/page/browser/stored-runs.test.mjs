@@ -1,7 +1,4 @@
 // The links, saved runs, drafts and lesson progress of every release, in the real page.
-//
-// Needs: page, raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, itchain-sockets, trace, checker
-// Needs: plugin, plugin-tools, step-watercraft
 
 import assert from 'node:assert/strict';
 import { tablesOf } from '../../../xtask/release/frames.mjs';

@@ -1,6 +1,4 @@
 // The library's stories, and adding a node.
-//
-// Needs: page, raft, watercraft, checker
 
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, openTools, press, until, untilHead } from '../../support/browser/lab.mjs';

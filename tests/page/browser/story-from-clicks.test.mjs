@@ -1,6 +1,4 @@
 // The embed dialog writes a run as a story, whose words then appear in its SVG, in an embed and in its link.
-//
-// Needs: page, element, raft, step-raft, editor, checker
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

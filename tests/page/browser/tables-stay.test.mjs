@@ -1,6 +1,4 @@
 // Over time: tables stay put, the time line is at the selected one, and the reader and the author have their way.
-//
-// Needs: page, element, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';

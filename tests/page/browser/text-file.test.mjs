@@ -1,6 +1,4 @@
 // The page reads files in the encodings that editors save, and names the cause if it cannot.
-//
-// Needs: lists
 
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';

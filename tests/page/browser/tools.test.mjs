@@ -1,6 +1,4 @@
 // Tools for teachers and engineers: search, ladders, link settings and exports.
-//
-// Needs: page, raft, checker, editor
 
 import assert from 'node:assert/strict';
 import { readLink } from '../../../www/lab/run/saved/link.js';

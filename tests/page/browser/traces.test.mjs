@@ -1,6 +1,4 @@
 // External traces: dropped on the page, viewed and shared as links.
-//
-// Needs: page, raft, trace
 
 import assert from 'node:assert/strict';
 import { toEmbed } from '../../../www/lab/text/tables.js';

@@ -1,6 +1,4 @@
 // `consensus-lab/viewer` shows an element's cards as the element does, without the engine.
-//
-// Needs: element, raft, pocket, checker
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,6 +1,4 @@
 // The table, the space-time diagram, the logs and the list of messages.
-//
-// Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { LIVE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

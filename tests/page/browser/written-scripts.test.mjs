@@ -1,6 +1,4 @@
 // What an author has written is refused at the line that is wrong. What the lab has stored opens anyway.
-//
-// Needs: page, raft, trace
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';

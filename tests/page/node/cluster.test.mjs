@@ -1,6 +1,4 @@
 // The geometry of a picture: nodes, messages and their labels.
-//
-// Needs: watercraft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // User-defined columns: conditions evaluated by the core.
-//
-// Needs: raft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // What a core decides about a card reaches the page.
-//
-// Needs: raft, watercraft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,17 +1,17 @@
-// Needs: raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, itchain-sockets
 // Tier: long
 
 import assert from 'node:assert/strict';
-import { readFile, readdir } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { cards, coreOf, version } from '../../../www/lab/engine/cores.js';
-import { plugins, protocols, traces } from '../../../pkg/wasm/protocols.js';
+import { plugins, protocols } from '../../../pkg/wasm/protocols.js';
+import { openModule } from '../../../xtask/build/module-list.mjs';
 import { openLab } from '../../support/core.mjs';
 
 const ROOT = new URL('../../../', import.meta.url);
 const read = (/** @type {string} */ file) => readFile(new URL(file, ROOT), 'utf8');
-/** The protocols that have modules of their own. */
+/** The protocols that are written in Rust. */
 const keys = cards.filter((card) => !plugins.includes(card)).map(({ key }) => key);
 
 /** @param {() => unknown} call @returns {{message: string, line: number, column: number, nearest: string | null}} */
@@ -25,8 +25,8 @@ function thrownBy(call) {
 }
 
 test('the module list matches the registry, in order', async () => {
-  const registry = await read('src/protocol/mod.rs');
-  const lines = [...registry.matchAll(/^ {4}"([\w-]+)": "(\w+)" (?:Direct|Sockets) /gm)];
+  const registry = await read('src/protocol/lib.rs');
+  const lines = [...registry.matchAll(/^ {4}"([\w-]+)" \[.*\]: "(\w+)" (?:Direct|Sockets) /gm)];
   assert.ok(lines.length > 1);
   assert.deepEqual(keys, [...new Set(lines.map(([, , protocol]) => protocol))]);
   const modules = lines.map(([, key]) => key);
@@ -35,14 +35,6 @@ test('the module list matches the registry, in order', async () => {
     modules,
   );
   assert.equal(version, /^version = "(.*)"$/m.exec(await read('Cargo.toml'))?.[1]);
-  const folders = (await readdir(new URL('pkg/wasm/', ROOT), { withFileTypes: true })).filter((entry) =>
-    entry.isDirectory(),
-  );
-  assert.deepEqual(
-    folders.map(({ name }) => name).sort(),
-    [...modules, traces.key].sort(),
-    'no module remains for a removed protocol',
-  );
 });
 
 for (const { key, transport, card, glue, module } of protocols) {
@@ -54,32 +46,14 @@ for (const { key, transport, card, glue, module } of protocols) {
   const [usual] = cards.find((one) => one.key === card.key)?.transports ?? [];
   const head = `protocol ${card.key}\n${transport === usual ? '' : `transport ${transport}\n`}`;
 
-  test(`the module ${key} has its protocol over its transport and no other`, async () => {
+  test(`the module ${key} has its protocol over its transport`, async () => {
     const { Core, NodeHost } = await load();
-    const { protocol, transport: carrier, module: made } = new Core('', '1', false).setup();
+    const { protocol, transport: carrier, module: made } = new Core(`${head}nodes a b\n`, '1', false).setup();
     assert.deepEqual(
       [{ key: protocol.key, title: protocol.title, summary: protocol.summary, live: card.live }, carrier, made],
       [card, transport, key],
     );
-    assert.equal(new Core(`${head}nodes a b\n`, '1', false).setup().module, key);
     new NodeHost(key).free();
-    const here = transport === usual ? card.key : `${card.key} over ${transport}`;
-    const others = protocols.filter((one) => one.key !== key);
-    assert.ok(others.length > 0);
-    for (const {
-      key: other,
-      card: { key: named },
-      transport: over,
-    } of others) {
-      const [first] = cards.find((one) => one.key === named)?.transports ?? [];
-      const [words, line] = over === first ? [named, ''] : [`${named} over ${over}`, `transport ${over}\n`];
-      const thrown = thrownBy(() => new Core(`\nprotocol ${named}\n${line}nodes a b\n`, '1', false));
-      assert.deepEqual(
-        [thrown.message, thrown.line, thrown.column],
-        [`The protocol “${words}” is not in this build, which has ${here}.`, 2, 10],
-      );
-      assert.throws(() => new NodeHost(other));
-    }
   });
 
   test(`the module ${key} knows the names of all protocols and transports`, async () => {
@@ -114,6 +88,31 @@ for (const { key, transport, card, glue, module } of protocols) {
     );
   });
 }
+
+test('Raft’s small module has no other protocol, and says so', async () => {
+  const { Core, NodeHost } = await openModule('raft');
+  const others = protocols.filter((one) => one.key !== 'raft');
+  assert.ok(others.length > 0);
+  for (const {
+    key: other,
+    card: { key: named },
+    transport: over,
+  } of others) {
+    const [first] = cards.find((one) => one.key === named)?.transports ?? [];
+    const [words, line] = over === first ? [named, ''] : [`${named} over ${over}`, `transport ${over}\n`];
+    const thrown = thrownBy(() => new Core(`\nprotocol ${named}\n${line}nodes a b\n`, '1', false));
+    assert.deepEqual(
+      [thrown.message, thrown.line, thrown.column],
+      [`The protocol “${words}” is not in this build, which has raft.`, 2, 10],
+    );
+    assert.throws(() => new NodeHost(other));
+  }
+});
+
+test('an empty script opens the default one, over the transport that is asked for', async () => {
+  for (const { key, transport } of protocols.filter(({ card }) => card.key === keys[0]))
+    assert.equal((await openLab('', { transport })).setup.module, key);
+});
 
 test('a script with no protocol or an unknown one is parsed by the first module', () => {
   for (const script of [

@@ -1,6 +1,4 @@
 // Failures of the lab itself have error messages, and a crashed core is replaced.
-//
-// Needs: watercraft
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,5 +1,3 @@
-// Needs: raft, checker
-
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { mock, test } from 'node:test';

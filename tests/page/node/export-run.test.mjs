@@ -1,7 +1,5 @@
 // Every export of real runs and traces is read back: ITF by the lab, and the others by the rules of their tools.
 //
-// Needs: raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, itchain-sockets, trace, checker, plugin
-// Needs: plugin-tools
 // Tier: long
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,5 @@
 // Leaving a lesson: the run continues from the shown moment, without the script's later actions and its assertions.
 //
-// Needs: raft, watercraft, itchain, pocket, plugin
 // Tier: long
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,4 @@
 // What the protocols declare for the home screen, played in the simulator.
-//
-// Needs: raft, watercraft, itchain, pocket
 
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';

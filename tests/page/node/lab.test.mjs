@@ -1,5 +1,3 @@
-// Needs: watercraft
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LabError } from '../../../www/lab/engine/lab.js';

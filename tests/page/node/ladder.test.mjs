@@ -1,6 +1,4 @@
 // The ladder control on the real cores: its button advances step by step, and its label describes the change.
-//
-// Needs: raft, itchain
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // Messages are visible while a live cluster plays. The clock is fake, so the machine's speed does not matter.
-//
-// Needs: raft, watercraft, itchain, pocket, plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

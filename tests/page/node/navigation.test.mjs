@@ -1,5 +1,3 @@
-// Needs: raft
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createQueue } from '../../../www/lab/run/play/queue.js';

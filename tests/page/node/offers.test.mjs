@@ -1,6 +1,4 @@
 // Takes each of the usual actions, and sends every form with its defaults, in a live cluster of each protocol.
-//
-// Needs: raft, watercraft, itchain, pocket, plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // Opening a run: its seed, its first moment, and a long replay that reports progress and can be cancelled.
-//
-// Needs: raft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,5 +1,3 @@
-// Needs: raft
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eachAction, marksOf } from '../../../www/lab/run/time/marks.js';

@@ -1,6 +1,4 @@
 // What a core returns about scripts, actions and errors.
-//
-// Needs: raft, watercraft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // A violation is red for as long as the table shows it, and is told as past once the nodes have moved on.
-//
-// Needs: raft, itchain, pocket
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,6 +1,4 @@
 // Where playback pauses and slides stop, with the real cores and a fake clock.
-//
-// Needs: raft, watercraft
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

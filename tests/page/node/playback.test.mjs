@@ -1,6 +1,4 @@
 // Playback: which frame is shown when, where it pauses, and how much work it requests from the lab.
-//
-// Needs: raft
 
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';

@@ -1,4 +1,3 @@
-// Needs: raft, watercraft, checker, plugin, plugin-tools
 // Tier: long
 
 import assert from 'node:assert/strict';

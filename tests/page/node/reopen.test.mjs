@@ -1,7 +1,6 @@
 // Links and saved runs on the real cores: those of every release open as they were, and one that plays differently
 // says from which frame on.
 //
-// Needs: raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, itchain-sockets, trace, plugin
 // Tier: long
 
 import assert from 'node:assert/strict';

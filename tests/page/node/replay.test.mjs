@@ -1,7 +1,6 @@
 // Manual actions replay identically from a link and from a saved run, in every scenario, at the first frames and at
 // random ones. `CONSENSUS_LAB_SEED=7` picks others.
 //
-// Needs: raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, itchain-sockets, plugin
 // Tier: long
 
 import assert from 'node:assert/strict';

@@ -1,5 +1,3 @@
-// Needs: raft
-
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { test } from 'node:test';

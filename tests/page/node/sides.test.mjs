@@ -1,6 +1,4 @@
 // The geometry of a partition in the picture, and the sides that home's button chooses.
-//
-// Needs: watercraft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

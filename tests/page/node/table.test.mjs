@@ -1,6 +1,4 @@
 // What One table shows: chip labels, columns, and the indices of a log.
-//
-// Needs: raft, watercraft, itchain, pocket, plugin
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

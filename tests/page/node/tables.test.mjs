@@ -1,6 +1,4 @@
 // Every export format contains the complete cells of the shown moment.
-//
-// Needs: raft, editor
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

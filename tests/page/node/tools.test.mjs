@@ -1,5 +1,3 @@
-// Needs: raft
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { actionsIn } from '../../../www/lab/engine/script.js';

@@ -1,6 +1,5 @@
 // The published types work in a plain module with the ES2020 libraries, and in JSX.
 //
-// Needs: element
 // Tier: long
 
 import assert from 'node:assert/strict';
@@ -22,9 +21,8 @@ if (element) {
   element.ready.then((lab) => lab.frame().rows.map((row) => row.name.trim()));
 }
 `;
-const CORE = `import init, { Core } from 'consensus-lab/core/raft';
-import { protocols } from 'consensus-lab/protocols';
-init().then(() => new Core('', '1', false).free());
+const CORE = `import { protocols } from 'consensus-lab/protocols';
+protocols[0]?.glue().then(({ Core }) => new Core('', '1', false).free());
 protocols.map(({ card }) => card.title.trim());
 `;
 

@@ -1,5 +1,3 @@
-// Needs: raft
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createViewModel } from '../../../www/lab/run/view-model.js';

@@ -1,8 +1,6 @@
 // `joinGroup` over WebRTC, between browser contexts that share nothing, with the example's server. For the long form:
 //
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/runtime/browser/group-devices.test.mjs
-//
-// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

@@ -3,7 +3,7 @@
 //
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/runtime/browser/group-faults.test.mjs
 //
-// Needs: runtime, program
+// Needs: program
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

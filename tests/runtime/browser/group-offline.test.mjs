@@ -1,6 +1,4 @@
 // Devices that are cut off, survive their peers, or join at a bad moment. group-faults.test.mjs mixes such faults.
-//
-// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';

@@ -1,8 +1,6 @@
 // `joinGroup` between real tabs. For the long form of the test under faults:
 //
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/runtime/browser/group.test.mjs
-//
-// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

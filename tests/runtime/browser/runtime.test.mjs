@@ -2,7 +2,7 @@
 //
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/runtime/browser/runtime.test.mjs
 //
-// Needs: plugin, step-raft, step-plugin, program
+// Needs: program
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

@@ -1,6 +1,4 @@
 // What a group tells its program of losses and of its status, and the deltas of a device's channel.
-//
-// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

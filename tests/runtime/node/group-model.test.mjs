@@ -1,6 +1,6 @@
 // The lab's checker attacks the rule by which a group decides: it finds no fault, and finds one without each of its parts.
 //
-// Needs: launcher
+// Needs: package
 // Tier: long
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,4 @@
 // What a peer of a group remembers of its earlier starts.
-//
-// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // Peers of one version share a group, and a peer of another is refused with the reason.
-//
-// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';

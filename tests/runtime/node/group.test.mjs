@@ -1,6 +1,4 @@
 // `joinGroup` over a bus. tests/runtime/browser/group.test.mjs has the tabs.
-//
-// Needs: runtime
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';

@@ -1,6 +1,4 @@
 // Scripts and stories on real worker threads, driven as the page drives them.
-//
-// Needs: raft, watercraft, itchain, pocket, plugin, step-raft, step-watercraft, step-itchain, step-pocket, step-plugin
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,7 +1,5 @@
 // Clusters of worker threads, and the simulator following their recordings.
 //
-// Needs: raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, plugin, step-raft, step-watercraft
-// Needs: step-itchain, step-pocket, step-raft-sockets, step-watercraft-sockets, step-plugin
 // Tier: long
 
 import assert from 'node:assert/strict';

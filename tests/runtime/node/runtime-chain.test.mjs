@@ -1,6 +1,5 @@
 // it-chain on real workers keeps committing while its nodes come, go and restart.
 //
-// Needs: step-itchain
 // Tier: long
 
 import assert from 'node:assert/strict';

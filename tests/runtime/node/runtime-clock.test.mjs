@@ -1,6 +1,4 @@
 // The runtime's clocks and watchdogs, on a machine that stalls or sleeps.
-//
-// Needs: plugin, step-plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // What passes between a program and the hub of its cluster.
-//
-// Needs: plugin, step-raft, step-plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // What a program gives a real-time node arrives whole and lasts, or is refused.
-//
-// Needs: plugin, step-raft, step-watercraft, step-pocket, step-plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // Equal requests at real-time nodes.
-//
-// Needs: plugin, step-raft, step-watercraft, step-plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,4 @@
 // How real-time nodes find each other, and what they report of each other.
-//
-// Needs: plugin, step-raft, step-watercraft, step-itchain, step-watercraft-sockets, step-plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

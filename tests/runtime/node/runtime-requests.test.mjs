@@ -1,6 +1,4 @@
 // Requests at real-time nodes that cannot serve them yet.
-//
-// Needs: step-raft, step-watercraft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

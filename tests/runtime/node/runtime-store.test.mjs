@@ -1,6 +1,4 @@
 // Raft's store as a program uses it, and what `done` means.
-//
-// Needs: raft, step-raft, step-itchain
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

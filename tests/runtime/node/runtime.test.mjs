@@ -1,6 +1,4 @@
 // Single nodes of `consensus-lab/runtime`, all in this thread.
-//
-// Needs: plugin, step-raft, step-watercraft, step-itchain, step-raft-sockets, step-plugin
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,6 +1,4 @@
 // Each protocol's step returns the id of a request with its reply, and an id changes nothing else.
-//
-// Needs: plugin, step-raft, step-watercraft, step-itchain, step-pocket, step-raft-sockets, step-plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,7 +1,4 @@
 // `consensus-lab/step`, as it is published.
-//
-// Needs: plugin, step-raft, step-watercraft, step-itchain, step-pocket, step-raft-sockets, step-watercraft-sockets
-// Needs: step-itchain-sockets, step-plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

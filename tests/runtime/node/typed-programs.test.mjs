@@ -1,6 +1,5 @@
 // Programs that use all of the step, the runtime and the group compile against the shipped types, and run.
 //
-// Needs: bundle
 // Tier: long
 
 import assert from 'node:assert/strict';

@@ -30,7 +30,7 @@ fn every_command_gives_the_engine_the_same_features() {
     let of_cargo_test = engine_with_features("--edges normal,build,dev");
     for (command, arguments) in [
         ("cargo build", "--edges no-dev"),
-        ("npm test", "--no-default-features --features cli,protocols"),
+        ("cargo test --features jit", "--features jit"),
         ("cargo test -p consensus-lab", "--package consensus-lab"),
         ("cargo test -p consensus-lab-engine", "--package consensus-lab-engine"),
         ("cargo test -p consensus-lab-cli", "--package consensus-lab-cli"),

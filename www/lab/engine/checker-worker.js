@@ -11,7 +11,7 @@
  *   | {type: 'failed', message: string} | {type: 'wants-lanes'} | {type: 'lane', report: unknown}} FromChecker
  */
 
-import * as builtIn from '../../../pkg/checker/core.js';
+import { createGlue } from '../../../pkg/wasm/lab/glue.js';
 import { wasmBeside } from './custom-core.js';
 
 /** The interval between progress reports. */
@@ -26,17 +26,17 @@ function post(message) {
 
 /**
  * @param {{plugin: import('./plugins.js').Plugin, files: ReturnType<typeof import('./plugin-files.js').pluginFiles>}} source
- * @returns {Promise<typeof builtIn>}
+ * @returns {Promise<ReturnType<typeof createGlue>>}
  */
 async function loadPlugin({ plugin, files }) {
-  const { openTools } = await import(files.host);
-  return openTools(files, plugin);
+  const { openPlugin } = await import(files.host);
+  return (await openPlugin(files, plugin)).glue;
 }
 
-/** @param {Source} source @returns {Promise<typeof builtIn>} */
+/** @param {Source} source @returns {Promise<ReturnType<typeof createGlue>>} */
 async function load({ module, core, ...others }) {
   if ('plugin' in others) return loadPlugin(/** @type {any} */ (others));
-  const glue = core ? await import(core) : builtIn;
+  const glue = core ? await import(core) : createGlue();
   await glue.default({ module_or_path: core ? wasmBeside(core) : module });
   return glue;
 }
@@ -46,7 +46,7 @@ const laneReports = new Map();
 
 /** @param {Source & {kind: string, asked: SearchQuery & {limitMs?: number}, lane?: number}} question */
 async function search({ kind, asked: { limitMs, ...asked }, lane, ...source }) {
-  const glue = /** @type {import('./plugin-host.js').Tools} */ (/** @type {unknown} */ (await load(source)));
+  const glue = await load(source);
   // The lanes of a test are ordinary searches.
   const helper = lane ? new glue.Checker('search', asked) : null;
   if (lane) helper?.setLane(lane);

@@ -3,7 +3,7 @@
  * is cancelled. The worker and its module are loaded on first use.
  */
 
-import { checkerFiles } from './checker-files.js';
+import { tools } from '../../../pkg/wasm/protocols.js';
 import { pluginFiles } from './plugin-files.js';
 
 /** @typedef {import('./messages.js').Setup['core']} Custom */
@@ -32,7 +32,7 @@ import { pluginFiles } from './plugin-files.js';
 
 const LOST = 'The checker could not be loaded. Check the connection and try again.';
 const LANES_MAX = 7;
-const MODULE = checkerFiles().module;
+const MODULE = tools.module.href;
 
 /**
  * Tells the worker which module to load.

@@ -5,13 +5,7 @@
  * chunks of all other pages for it.
  */
 
-/**
- * What `export_wasm!` exports: the core, the checker and the editor in one.
- * @typedef {typeof import('../../../pkg/wasm/core.js')
- *   & Pick<typeof import('../../../pkg/checker/core.js'), 'Checker' | 'toItf'>
- *   & Pick<typeof import('../../../pkg/editor/core.js'), 'diagnose' | 'complete'>
- *   & {protocols: () => {key: string, title: string, summary: string, transport: string}[]}} CustomGlue
- */
+/** `export_wasm!` exports the core, the checker and the editor. @typedef {typeof import('../../../pkg/wasm/core.js')} CustomGlue */
 
 /**
  * @typedef {object} CustomCore

@@ -163,7 +163,7 @@ export async function run(drive, { untilMs, eventsMax }, isWanted) {
 export async function restore(drive, record, { onProgress, isCancelled }) {
   const { core } = drive;
   // The core would copy the other fields too, which hold the script and a plug-in's code.
-  const { actions, branches, branch, frame, columns, fingerprint, removed = [] } = record;
+  const { actions, branches, branch, frame, columns, fingerprint = '', removed = [] } = record;
   const saved = { actions, branches, branch, frame, columns, fingerprint, removed };
   guarded(() => core.begin({ kind: 'restore', saved }));
   while (!drive.isDisposed) {

@@ -1,50 +1,41 @@
 /**
- * The editor module: script diagnostics and completion for all protocols, and the figure renderer. The page loads it
+ * Script diagnostics and completion for all protocols, and the figure renderer. The page loads their module
  * when the editor or the export menu is opened.
  */
 
 import { isAtProtocol } from './script-text.js';
 import { plugins } from '../../../pkg/wasm/protocols.js';
-import load, * as core from '../../../pkg/editor/core.js';
+import { loadTools } from './cores.js';
 
 /** @typedef {import('./messages.js').Diagnostic} Diagnostic */
 /** @typedef {import('./messages.js').Completion} Completion */
 /** A custom core's URL, a plug-in, or empty. @typedef {import('./messages.js').Setup['core']} Custom */
 
-const MODULE = new URL('../../../pkg/editor/core_bg.wasm', import.meta.url);
-
-/** @type {Promise<unknown> | undefined} */
-let loaded;
-
 /**
- * Calls the editor module, loading it on first use. A crashed instance is reset, and a failed load is retried.
+ * Calls the built-in tools, loading them on first use. A crashed instance is reset.
  * @template T
- * @param {() => T} question
+ * @param {(tools: import('./cores.js').LoadedCore['glue']) => T} question
  */
 async function ask(question) {
-  loaded ??= load({ module_or_path: MODULE });
-  await loaded.catch((error) => {
-    loaded = undefined;
-    throw error;
-  });
+  const tools = await loadTools();
   try {
-    return question();
+    return question(tools);
   } catch (error) {
-    core.__wbg_reset_state();
+    if (error instanceof Error) tools.__wbg_reset_state();
     throw error;
   }
 }
 
 /**
- * Calls the custom core or the plug-in if it handles the script, and otherwise the editor module.
+ * Calls the custom core or the plug-in if it handles the script, and otherwise the built-in tools.
  * @template T
  * @param {string} script
  * @param {Custom} url
- * @param {(editor: Pick<typeof core, 'diagnose' | 'complete'>) => T} question
+ * @param {(editor: Pick<import('./cores.js').LoadedCore['glue'], 'diagnose' | 'complete'>) => T} question
  */
 async function askAbout(script, url, question) {
   const glue = await import('./lab.js').then(({ customGlueFor }) => customGlueFor(script, url));
-  return glue ? question(glue) : ask(() => question(core));
+  return glue ? question(glue) : ask(question);
 }
 
 /**
@@ -77,7 +68,7 @@ export async function complete(script, line, column, url = '') {
 }
 
 /**
- * @typedef {Pick<typeof core, 'tableHtml' | 'pictureSvg' |
+ * @typedef {Pick<import('./cores.js').LoadedCore['glue'], 'tableHtml' | 'pictureSvg' |
  *   'spaceTimeSvg' | 'cardsSvg' | 'cardsHtml' | 'cardsMarkdown'>} Renderer
  */
 
@@ -87,5 +78,5 @@ export async function complete(script, line, column, url = '') {
  * @param {(renderer: Renderer) => T} use
  */
 export function render(use) {
-  return ask(() => use(core));
+  return ask(use);
 }

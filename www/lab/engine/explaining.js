@@ -1,15 +1,14 @@
 /**
- * Explanations of failures from a core; a trace has none. The built-in cores have only the headline, and another
- * module is loaded for the chain.
+ * Explanations of failures from a core; a trace has none. Raft's small core has only the headline, and the
+ * module `lab` is loaded for the chain.
  */
 
-import { checkerFiles } from './checker-files.js';
+import { loadTools as loadBuiltIn } from './cores.js';
 import { nextTask } from './drive.js';
 import { guarded } from './error.js';
-import { importAgain } from './import-again.js';
 
 /** @typedef {import('./shapes.js').Explanation} Explanation */
-/** @typedef {Pick<typeof import('../../../pkg/checker/core.js'), 'Explainer'>} Tools */
+/** @typedef {Pick<typeof import('../../../pkg/wasm/core.js'), 'Explainer'>} Tools */
 
 /** The core works for this long before the page gets a turn. */
 const SLICE_MS = 8;
@@ -51,21 +50,6 @@ async function inSlices(work) {
     const explanation = guarded(() => work(SLICE_MS));
     if (explanation !== undefined) return explanation;
   }
-}
-
-/** @type {Promise<Tools> | undefined} */
-let loading;
-
-export function loadBuiltIn() {
-  const load = async () => {
-    const { glue, module } = checkerFiles();
-    const tools = await importAgain(glue);
-    await tools.default({ module_or_path: module });
-    return tools;
-  };
-  loading ??= load();
-  loading.catch(() => (loading = undefined));
-  return loading;
 }
 
 /**

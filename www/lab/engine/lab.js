@@ -31,7 +31,7 @@ import { withTimeout } from './engine-error.js';
 import { withCrashGuard } from './crash-guard.js';
 
 export { LabError };
-export { loadBuiltIn as loadChecker } from './explaining.js';
+export { loadTools } from './cores.js';
 export { pluginSource } from './plugins.js';
 
 /** @typedef {import('./messages.js').Lab} Lab */
@@ -149,8 +149,7 @@ async function openWith(script, options) {
   const own = custom && isForCustomCore(custom, script) ? custom : null;
   const plugin = own ? null : await pluginFor(script, options.core);
   const loaded = own ?? plugin ?? (await loadCore(script, options.transport));
-  const text =
-    options.transport && script.trim() !== '' ? overTransport(loaded.glue, script, options.transport) : script;
+  const text = options.transport ? overTransport(loaded.glue, script, options.transport) : script;
   /** @type {Drive | null} */
   let drive = null;
   const onBreak = () => {
@@ -243,8 +242,9 @@ function changesOfSetup(core, setup) {
   };
 }
 
-/** @param {Pick<import('./cores.js').LoadedCore['glue'], 'editScript'>} glue @param {string} script @param {string} transport */
+/** @param {import('./cores.js').LoadedCore['glue']} glue @param {string} script @param {string} transport */
 function overTransport(glue, script, transport) {
+  if (script.trim() === '') return glue.protocols().find((one) => one.transport === transport)?.script ?? script;
   const usual = cards.find(({ key }) => key === whatRuns(script).protocol)?.transports[0];
   return glue.editScript(script, [{ do: 'transport', word: transport === usual ? '' : transport }]);
 }
@@ -373,9 +373,9 @@ function queries(drive) {
   return {
     status: () => statusOf(drive),
     frame: ({ since, frame } = {}) => core.frame(since, frame),
-    card: (request) => guarded(() => core.card(defined({ ...request, columns: defined(request.columns) }))),
+    card: (request) => core.card(defined({ ...request, columns: defined(request.columns) })),
     tables: () => core.tables({}).frames,
-    newTables: (request) => guarded(() => core.tables(defined(request))),
+    newTables: (request) => core.tables(defined(request)),
     replayedTables: (tables, switches) => core.view({ of: 'replayed-tables', tables, count: switches }),
     caption: ({ since, frame } = {}) => core.view({ of: 'caption', since, frame }),
     health: (frame) => core.view({ of: 'health', frame }),

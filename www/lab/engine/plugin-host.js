@@ -1,7 +1,6 @@
 /**
- * Loads a plug-in into its own instance of the module in pkg/plugin, which is then its core. An instance of the larger
- * module in pkg/plugin-tools searches, edits and explains its runs. Only that one can host a WASI program, or read
- * a source map.
+ * Loads a plug-in into its own instance of the module `lab`, which is then its core. A second instance searches and
+ * edits, so that a failure of the plug-in there leaves the open run alone.
  *
  * The page, the nodes' workers and the checker's worker each import this file by its URL, and only for a plug-in. So it
  * is bundled by itself, and is told where the other files are.
@@ -12,10 +11,8 @@ import { importAgain } from './import-again.js';
 import { runtime, withRuntime } from '../../runtime/plugin-runtime.js';
 
 /** @typedef {import('./plugins.js').Plugin} Plugin */
-/** @typedef {typeof import('../../../pkg/plugin/core.js')} Glue */
-/** The URLs of the module's glue, of the module and of QuickJS. @typedef {Record<'glue' | 'module' | 'engine', string>} Files */
-/** @typedef {ReturnType<typeof import('./plugin-files.js').pluginFiles>} AllFiles */
-/** @typedef {typeof import('../../../pkg/plugin-tools/core.js')} Tools */
+/** @typedef {typeof import('../../../pkg/wasm/core.js')} Glue */
+/** @typedef {ReturnType<typeof import('./plugin-files.js').pluginFiles>} Files */
 /** @typedef {(url: string) => Promise<Uint8Array<ArrayBuffer>>} Read */
 /**
  * All that a worker needs to start the same plug-in.
@@ -61,36 +58,18 @@ async function instantiate(url, module) {
  * @param {Read} [read]
  */
 export async function openEmpty(files, read = readUrl) {
-  // The glue comes first: under `npm start` it arrives once the module is built, and an import has no timeout.
-  await importAgain(files.glue);
   const module = await compiled(files.module, () => read(files.module));
   return { module, glue: await instantiate(files.glue, module) };
 }
 
-/** A module's exports come before its code and data, well within this. */
-const EXPORTS_BYTES_MAX = 1 << 20;
-
-/**
- * The files of the module that can run this code.
- * @param {Files & Partial<AllFiles>} files
- * @param {Plugin} plugin
- * @returns {Files}
- */
-function filesFor(files, { js, wasm }) {
-  const isWasi = new TextDecoder().decode(wasm?.subarray(0, EXPORTS_BYTES_MAX)).includes('\x08lab_wake\0');
-  if (!isWasi && !js?.includes('MappingURL=data:')) return files;
-  return { ...files, glue: files.toolsGlue ?? files.glue, module: files.toolsModule ?? files.module };
-}
-
 /**
  * Rejects with an `Error` if the lab's files cannot be loaded, and with `{message, line}` if the plug-in is at fault.
- * @param {Files & Partial<AllFiles>} usual
+ * @param {Files} files
  * @param {Plugin} plugin
  * @param {Read} [read]
  * @returns {Promise<PluginCore>}
  */
-export async function openPlugin(usual, { js, wasm, shipped }, read = readUrl) {
-  const files = filesFor(usual, { js, wasm });
+export async function openPlugin(files, { js, wasm, shipped }, read = readUrl) {
   const { module, glue } = await openEmpty(files, read);
   const code = wasm ?? new TextEncoder().encode(shipped ? glue.shippedSource(shipped) : js);
   const engine = wasm ? null : await compiled(files.engine, async () => glue.meterEngine(await read(files.engine)));
@@ -98,17 +77,11 @@ export async function openPlugin(usual, { js, wasm, shipped }, read = readUrl) {
   return { glue, module, program: { glue: files.glue, module, engine, code }, card: cardOf(glue) };
 }
 
-/** As `openPlugin`, in the module with the tools. @param {AllFiles} files @param {Plugin} plugin */
-export async function openTools({ toolsGlue, toolsModule, engine }, plugin) {
-  const { glue } = await openPlugin({ glue: toolsGlue, module: toolsModule, engine }, plugin);
-  return /** @type {Tools} */ (/** @type {unknown} */ (glue));
-}
-
-/** Opens the tools on first use, and again after a failure. @param {AllFiles} files @param {Plugin} plugin */
+/** Opens the tools on first use, and again after a failure. @param {Files} files @param {Plugin} plugin */
 function toolsOnDemand(files, plugin) {
-  /** @type {Promise<Tools> | undefined} */
+  /** @type {Promise<Glue> | undefined} */
   let latest;
-  const open = () => openTools(files, plugin);
+  const open = async () => (await openPlugin(files, plugin)).glue;
   return () => {
     latest = latest?.then((tools) => (tools.pluginFailure() ? open() : tools), open) ?? open();
     return latest;
@@ -117,7 +90,7 @@ function toolsOnDemand(files, plugin) {
 
 /**
  * As `openPlugin`, with the page's error classes, and a title that tells a user's plug-in from a shipped protocol.
- * @param {AllFiles} files
+ * @param {Files} files
  * @param {Plugin} source
  * @param {{cards: {key: string}[], EngineError: typeof import('./engine-error.js').EngineError,
  *   LabError: typeof import('./error.js').LabError, forget: () => void}} page

@@ -13,7 +13,7 @@ import { isScript, whatRuns } from './script-text.js';
 /** @typedef {import('./messages.js').Plugin} Plugin */
 /**
  * @typedef {import('./plugin-host.js').PluginCore & {url: string, source: Plugin, forget: () => void,
- *   tools: () => Promise<import('./plugin-host.js').Tools>}} LoadedPlugin
+ *   tools: () => Promise<import('./plugin-host.js').Glue>}} LoadedPlugin
  */
 
 /** @type {WeakMap<Plugin, Promise<LoadedPlugin>>} */

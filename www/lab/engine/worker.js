@@ -3,8 +3,13 @@
  * glue's URL. All later messages are batches of calls for `NodeHost` (`src/wasm/node.rs`).
  */
 
-// The glue is the same for the cores of all built-in protocols.
 import { createGlue } from '../../../pkg/wasm/glue.js';
+import { createGlue as createLabGlue } from '../../../pkg/wasm/lab/glue.js';
+
+/** The module `lab` has a glue of its own, and the smaller cores share one. @param {WebAssembly.Module} module */
+function glueOf(module) {
+  return WebAssembly.Module.exports(module).some(({ name }) => name === 'loadPlugin') ? createLabGlue() : createGlue();
+}
 
 /** @param {ReturnType<typeof createGlue>} glue @param {{module: WebAssembly.Module, key: string}} first */
 function host({ NodeHost, initSync }, { module, key }) {
@@ -30,7 +35,7 @@ async function hostCustom(first) {
 self.onmessage = ({ data }) => {
   // A rejection would not reach the page's `onerror`.
   if (data.core) hostCustom(data).catch(reportError);
-  else self.onmessage = host(createGlue(), data);
+  else self.onmessage = host(glueOf(data.module), data);
 };
 
 // A message posted to the worker before this line would be lost, so the page waits for `hello`.

@@ -60,7 +60,7 @@ export function createProblems(container, field) {
 
   async function check() {
     const text = field.text();
-    // If the editor module fails to load, running the script still reports errors.
+    // If the editor's module fails to load, running the script still reports errors.
     const found = await import('../../lab/engine/editor.js')
       .then(({ diagnose }) => diagnose(text, pageCore()))
       .catch(() => []);

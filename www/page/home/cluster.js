@@ -1,11 +1,10 @@
 /** Keeps the home screen's cluster going: on real workers if it can, and in the simulator otherwise. */
 
-import { untilStepBuilt } from '../../lab/engine/compiling.js';
 import { EngineError } from '../../lab/engine/engine-error.js';
 import { sendCommand } from '../../lab/view/send-command.js';
 
 /** @typedef {import('../../lab/run/saved/journal.js').JournalledLab} Lab */
-/** @typedef {'real' | 'no-workers' | 'compiling' | 'continued' | 'branch'} Mode */
+/** @typedef {'real' | 'no-workers' | 'continued' | 'branch'} Mode */
 
 /** The cluster is stopped here, before its recording is full. That takes Raft about half an hour. */
 const FRAMES_MAX = 18_000;
@@ -18,18 +17,12 @@ export class HomeCluster {
   #awayTimer = 0;
   /** The visitor has used a control, and may be looking at something. */
   #isTouched = false;
-  #isStepBuilt = false;
 
   /** @param {import('../../lab/element.js').ConsensusLab} element - has not opened yet @param {import('../../lab/element/actions/declared-offers.js').Home} home */
   constructor(element, home) {
     this.element = element;
     this.home = home;
-    const building = untilStepBuilt(home.key);
-    if (building) this.#mode = 'compiling';
-    void building?.then(() => {
-      this.#isStepBuilt = true;
-    });
-    element.realTime = !building;
+    element.realTime = true;
     element.setAttribute('speed', '1');
     // A long run is replayed much sooner without workers.
     if (element.past) element.engine = 'in-page';
@@ -92,7 +85,7 @@ export class HomeCluster {
   /** Whether a new cluster should take its place. One that the visitor has touched stays. */
   isToReplace() {
     if (this.#isTouched || this.isChanged()) return false;
-    return this.isOver() || this.mode === 'continued' || this.#isStepBuilt;
+    return this.isOver() || this.mode === 'continued';
   }
 
   async stop() {

@@ -18,7 +18,6 @@ const DRAW_EVERY_MS = 500;
 const LEADS = {
   real: 'Each node runs in a Web Worker of its own.',
   'no-workers': 'Web Workers did not start, so the nodes are simulated.',
-  compiling: 'The nodes are simulated until their module is compiled.',
   continued: 'Your cluster continues in the simulator.',
   branch: 'This branch is simulated. The main one goes on in Web Workers.',
   over: 'This cluster has stopped. Its tables remain.',

@@ -113,9 +113,6 @@ function toHtml(cells) {
 /** Exports the whole branch as ITF, with one state per frame. @param {ConsensusLab} element */
 async function itf(element) {
   const lab = await element.ready;
-  // The checker's module writes ITF, and is built without the socket layer to keep it small.
-  if (lab.setup.transport === 'sockets' && !lab.setup.core)
-    throw new Error('The page cannot write ITF for a run over sockets. Save the script, and use “run --itf”.');
   return writeItf({ script: element.script, frames: lab.status().frames, core: lab.setup.core });
 }
 

@@ -1,5 +1,5 @@
 /**
- * Random fault injection. The checker's module plays, searches and shrinks on a replay of the shown run
+ * Random fault injection. The module `lab` plays, searches and shrinks on a replay of the shown run
  * (src/engine/session/faults); this loads it and gives it its time.
  */
 
@@ -110,10 +110,10 @@ export async function minimiseFaults(lab, branch, { from, failure }, signal, onP
 async function work(lab, { branch, frame }, task, signal, onProgress) {
   const { script, seed, actions, branches } = lab.lastSeen();
   const run = { actions: [...actions], branches, branch, frame, fingerprint: '' };
-  const { customGlueFor, loadChecker } = await loadEngine();
-  const load = async () => (await customGlueFor(lab.setup.script, lab.setup.core)) ?? (await loadChecker());
-  const { FaultSearch } = /** @type {typeof import('../../../../pkg/checker/core.js')} */ (
-    await load().catch(() => Promise.reject(new NoChecker('This needs the checker, which could not be loaded.')))
+  const { customGlueFor, loadTools } = await loadEngine();
+  const load = async () => (await customGlueFor(lab.setup.script, lab.setup.core)) ?? (await loadTools());
+  const { FaultSearch } = await load().catch(() =>
+    Promise.reject(new NoChecker('This needs the checker, which could not be loaded.')),
   );
   const isOwnPlugin = Boolean(ownPlugin(lab.setup));
   const search = guarded(() => new FaultSearch({ script, seed, run, isOwnPlugin, task }));
