@@ -31,25 +31,23 @@ function showProblem({ kind, message, key, value }) {
 
 /** Whoever knows the id can join, so it is random. It is in the fragment, which no web server sees. */
 function chooseGroup() {
-  const drawn = Array.from(crypto.getRandomValues(new Uint32Array(4)), (part) => part.toString(16)).join('');
-  const id = location.hash.slice(1) || localStorage.getItem('shopping-list') || drawn;
+  const known = location.hash.slice(1) || localStorage.getItem('shopping-list');
+  const id = known || crypto.randomUUID();
   localStorage.setItem('shopping-list', id);
-  if (id === drawn) localStorage.setItem('own-shopping-list', id);
   history.replaceState(null, '', `#${id}`);
-  return { id, isInvited: id !== localStorage.getItem('own-shopping-list') };
+  return { id, isNew: !known };
 }
 
-/** A guest never starts an empty list of its own: it tries again until somebody who has the list is there. */
-async function join(id, isInvited) {
-  // Without this option, the values would be in databases with the default names. A store needs HTTPS or localhost.
-  const store = isSecureContext ? (name) => indexedDbStore(`shopping-${id}-${name}`) : undefined;
+/** A device founds a list only with a new id. With any other, it tries again until somebody who has the list is there. */
+async function join(id, isNew) {
+  // Without this option, the values would be in databases with the default names.
+  const store = (name) => indexedDbStore(`shopping-${id}-${name}`);
   for (;;) {
     try {
-      return await joinGroup(id, { peerjs, store, joinOnly: Boolean(peerjs) && isInvited, onProblem: showProblem });
+      return await joinGroup(id, { peerjs, store, joinOnly: Boolean(peerjs) && !isNew, onProblem: showProblem });
     } catch (error) {
-      if (!peerjs) throw error;
       show('joining', `Still joining … ${error.message}`);
-      byId('new-list').hidden = !isInvited;
+      byId('new-list').hidden = isNew;
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
   }
@@ -105,7 +103,8 @@ function draw(group) {
 }
 
 try {
-  const { id, isInvited } = chooseGroup();
+  if (!isSecureContext) throw new Error('This page needs HTTPS or localhost to store the list.');
+  const { id, isNew } = chooseGroup();
   addEventListener('hashchange', () => location.reload());
   byId('new-list').onclick = () => {
     localStorage.removeItem('shopping-list');
@@ -117,7 +116,7 @@ try {
   byId(peerjs ? 'for-devices' : 'for-tabs').hidden = false;
 
   /** @type {List} */
-  const group = await join(id, isInvited);
+  const group = await join(id, isNew);
   group.subscribe(() => draw(group));
   draw(group);
   byId('take-over').onclick = () => report(group.takeOver());

@@ -15,6 +15,8 @@ import * as lab from 'consensus-lab/group';
 declare global {
   const joinGroup: typeof lab.joinGroup;
   function tcpTransport(ports: Record<string, number>): lab.Transport;
+  function fileStore(path: string): lab.Store;
+  const process: { argv: string[] };
 }
 declare const options: PeerOptions;
 const group = await lab.joinGroup<number>('game', { peerjs: { Peer, options } });

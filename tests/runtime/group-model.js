@@ -26,7 +26,7 @@ function addPledge(ctx, s, pledge) {
   s.pledges.push(pledge);
   const { pledges } = s;
   if (pledges.some(({ farewells }) => farewells.some(({ term }) => term >= s.term))) return;
-  const chosen = choose({ pledges, survey: null, areNamesOwned: false, hasWitness: false });
+  const chosen = choose({ pledges, survey: null, hasWitness: false });
   if (!chosen || (s.waitsFor > pledges.length && pledges.length < ctx.nodes.length)) return;
   const { copy } = pledges.find(({ copies }) => copies[0] === chosen.base);
   const members = pledges.map(({ id }) => id).sort();

@@ -60,7 +60,7 @@ function watchLinks() {
 }
 
 /** Runs in a page. Without a port, it joins as a tab. */
-async function join(id, secret, port, { hasStore, token, ...rest }) {
+async function join(id, secret, port, { hasStore, ...rest }) {
   const { indexedDbStore, joinGroup } = await import('/runtime/group.js');
   await import('/peerjs.js');
   function watch(channel) {
@@ -79,7 +79,8 @@ async function join(id, secret, port, { hasStore, token, ...rest }) {
     }
   }
   window.group = await joinGroup(secret, {
-    peerjs: port && { Peer, options: { host: '127.0.0.1', port, ...(token && { token }) } },
+    peerjs: port && { Peer, options: { host: '127.0.0.1', port } },
+    joinOnly: false,
     store: hasStore ? (name) => indexedDbStore(`${id}-${name}`) : undefined,
     onProblem: (problem) => window.problems.push(problem),
     ...rest,
@@ -163,7 +164,8 @@ async function openDevice(context, url, uplink, errors) {
     page,
     ...faults,
     run: (work, ...given) => page.evaluate(work, ...given),
-    join: (id, options = {}) => page.evaluate(join, id, secretOf(id), uplink?.port, options),
+    join: (id, { isTab, ...options } = {}) =>
+      page.evaluate(join, id, secretOf(id), isTab ? undefined : uplink?.port, options),
     view: () =>
       page.evaluate(() => {
         const { name, host, status, peers, entries } = window.group;

@@ -35,6 +35,7 @@ function join(id, name, timeoutMs) {
     transport,
     timeoutMs,
     store: memoryStore,
+    joinOnly: false,
     onProblem: (/** @type {G.Problem} */ { message }) => console.error(message),
   };
   return joinGroup(id, options);

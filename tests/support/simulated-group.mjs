@@ -108,9 +108,9 @@ export class SimulatedGroup {
         timeoutMs: () => TIMEOUT_MS,
         isBusy: () => false,
         expectsMore: () => false,
-        mayFound: () => mayFound,
-        areNamesOwned: this.#kind === 'own',
-        hasWitness: this.#kind === 'device',
+        mayFound,
+        hasFoundAll: () => true,
+        mode: this.#kind,
         site: this.#kind === 'tab' ? this.#siteOf(id) : null,
         onUpdate(update) {
           if ('all' in update) peer.shown = new Map(update.all);

@@ -69,7 +69,9 @@ for (const release of releases().filter((one) => one.has('group.json'))) {
       const options = { members, transport: createBus(), store: keptStores(stores).store };
       const peers = [];
       t.after(() => Promise.all(peers.map((peer) => peer.leave())));
-      for (const name of order) peers.push(await joinGroup(id, { ...options, name }));
+      // The member without a store founds an empty group if it is first, and the stored one is merged into that.
+      const isStored = (name) => stores.some((store) => store.name === name);
+      for (const name of order) peers.push(await joinGroup(id, { ...options, name, joinOnly: isStored(name) }));
       await eventually(() => peers.every((peer) => isDeepStrictEqual(peer.entries(), entries)));
       const [[key]] = entries;
       for (const writer of peers) {

@@ -15,9 +15,10 @@ const COPY_BYTES = 300_000;
 
 /** All traffic until three peers agree. The newcomer becomes host, and the values do not repeat. */
 async function copiesForNewcomer() {
-  const { joinGroup } = await runtime();
+  const { joinGroup, memoryStore } = await runtime();
   const transport = (await load('tests/support/slow-network.mjs')).slowNetwork();
-  const join = (/** @type {string} */ name) => joinGroup('bench', { name, transport });
+  const join = (/** @type {string} */ name) =>
+    joinGroup('bench', { name, transport, store: memoryStore, joinOnly: name !== 'b' });
   const all = [await join('b'), await join('c')];
   try {
     for (let key = 0; key < 30; key += 1) await all[1]?.set(`k${key}`, randomBytes(COPY_BYTES / 60).toString('hex'));

@@ -31,7 +31,7 @@ export async function until(isDone) {
 /** @template T @param {string} names @param {(member: Group, all: Group[], sent: {chars: number}) => Promise<T>} work */
 async function inGroup(names, work) {
   /** @type {typeof import('../../www/runtime/types/runtime.js')} */
-  const { createBus, joinGroup } = await import(pathToFileURL(path.join(RUNTIME, 'index.js')).href);
+  const { createBus, joinGroup, memoryStore } = await import(pathToFileURL(path.join(RUNTIME, 'index.js')).href);
   const bus = createBus();
   const sent = { chars: 0 };
   /** @type {Transport} */
@@ -42,7 +42,8 @@ async function inGroup(names, work) {
         receive(packet);
       }),
   };
-  const all = await Promise.all([...names].map((name) => joinGroup('bench', { name, transport })));
+  const options = { transport, store: memoryStore, joinOnly: false };
+  const all = await Promise.all([...names].map((name) => joinGroup('bench', { ...options, name })));
   try {
     await until(() => all.every(({ peers, host }) => peers.length === all.length && host === 'a'));
     return await work(/** @type {Group} */ (all.at(-1)), all, sent);

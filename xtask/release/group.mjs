@@ -14,7 +14,7 @@ async function recordPeers() {
   const { eventually } = await load('tests/support/real-time.mjs');
   const { store, dump } = (await load('tests/support/serving.mjs')).keptStores();
   const options = { members: ['a', 'b', 'c'], transport: createBus(), store };
-  const a = await joinGroup(ID, { ...options, name: 'a' });
+  const a = await joinGroup(ID, { ...options, name: 'a', joinOnly: false });
   const b = await joinGroup(ID, { ...options, name: 'b' });
   await eventually(() => a.peers.length === 2 && b.peers.length === 2);
   for (const [key, value] of Object.entries(VALUES)) await b.set(key, value);

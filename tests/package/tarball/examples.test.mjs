@@ -59,7 +59,7 @@ import { tcpTransport } from './tcp-transport.mjs';
 
 const [name, ...ports] = process.argv.slice(2);
 const [a, b, c] = ports.map(Number);
-const group = await joinGroup('lobby', { name, transport: tcpTransport({ a, b, c }), store: fileStore });
+const group = await joinGroup('lobby', { name, transport: tcpTransport({ a, b, c }), store: fileStore, joinOnly: false });
 for await (const line of createInterface({ input: process.stdin })) {
   const [key, value] = line.split('=');
   if (key === 'alone') await group.takeOver();

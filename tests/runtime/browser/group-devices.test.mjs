@@ -32,6 +32,7 @@ async function play(tag) {
   const group = await joinGroup('game é 0d7c41f9-5b2e-4a83-9c16-e8f3a7b20d54', {
     peerjs: { Peer: window.Peer, options },
     store,
+    joinOnly: !tag.startsWith('first'),
     timeoutMs: 15_000,
   });
   const log = { asked: 0, confirmed: 0, seats: {}, errors: [] };

@@ -95,8 +95,8 @@ const CASES = {
     assert.deepEqual(list, ['both', 'last']);
   },
 
-  async 'a closed channel gives no seat away twice, between devices with one token'() {
-    const devices = await joinAll('seat', 2, { token: 'shared' });
+  async 'a closed channel gives no seat away twice'() {
+    const devices = await joinAll('seat', 2);
     await devices[1].closeChannels();
     const take = (device, me) => device.run((name) => window.group.update('seat', (owner) => owner ?? name), me);
     const owners = await Promise.all(devices.map(take));
@@ -143,6 +143,7 @@ const CASES = {
     const end = await b.loseServer();
     await b.page.reload();
     await assert.rejects(b.join('other', { hasStore: true }), /signalling server 127.0.0.1 cannot be used/);
+    await assert.rejects(b.join('shop', { hasStore: true, isTab: true }), /belongs to a group of devices/);
     await b.join('shop', { hasStore: true });
     const { status, values } = await b.view();
     assert.deepEqual([status, values], ['offline', { list: ['milk'] }]);

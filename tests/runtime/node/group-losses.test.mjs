@@ -11,7 +11,8 @@ import { slowNetwork } from '../../support/slow-network.mjs';
 async function join(context, name, options) {
   const discarded = [];
   const onProblem = ({ kind, key, value }) => kind === 'discarded' && discarded.push([key, value]);
-  const group = await joinGroup('test', { name, members: [...'ab'], timeoutMs: 1000, onProblem, ...options });
+  const defaults = { members: [...'ab'], timeoutMs: 1000, store: memoryStore, joinOnly: false, onProblem };
+  const group = await joinGroup('test', { name, ...defaults, ...options });
   context.after(group.leave);
   return Object.assign(group, { discarded });
 }
@@ -42,19 +43,6 @@ describe('a group', { concurrency: true }, () => {
     await (await join(context, 'a', { transport })).set('seat', 'a');
     const b = await join(context, 'b', { transport, store: () => stored });
     assert.deepEqual([b.get('seat'), b.discarded], ['a', [['seat', 'b']]]);
-  });
-
-  it('is joined but never founded with joinOnly', async (context) => {
-    const stored = memoryStore();
-    const guest = { transport: createBus(), joinOnly: true, store: () => stored };
-    await assert.rejects(join(context, 'b', { ...guest, joinOnly: 1 }), /joinOnly.*true or false/);
-    await assert.rejects(join(context, 'b', guest), /No peer of the group “test” is running/);
-    const a = await join(context, 'a', { transport: guest.transport });
-    await a.set('list', 1);
-    const b = await join(context, 'b', guest);
-    await Promise.all([a.leave(), b.leave()]);
-    const again = await join(context, 'b', guest);
-    assert.deepEqual([b.get('list'), again.get('list')], [1, 1]);
   });
 
   it('tells its subscribers of its status', async (context) => {

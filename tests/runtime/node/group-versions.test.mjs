@@ -1,10 +1,8 @@
 // Peers of one version share a group, and a peer of another is refused with the reason.
 
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { describe, it } from 'node:test';
-import { createBus, joinGroup } from '../../../pkg/runtime/index.js';
-import { checkSecret } from '../../../www/runtime/group/secret.js';
+import { createBus, joinGroup, memoryStore } from '../../../pkg/runtime/index.js';
 import { fakePeerjs } from '../../support/fake-peerjs.mjs';
 import { eventually } from '../../support/real-time.mjs';
 
@@ -12,7 +10,8 @@ const ID = '3b9f6c1e-0a74-4d25-8e5b-c7d2a41f9086';
 
 /** Joins a peer, which leaves when the test ends. Its problems are added to the list. */
 async function join(context, options, problems = []) {
-  const group = await joinGroup(ID, { timeoutMs: 4000, onProblem: (one) => problems.push(one), ...options });
+  const defaults = { timeoutMs: 4000, store: memoryStore, joinOnly: false };
+  const group = await joinGroup(ID, { ...defaults, onProblem: (one) => problems.push(one), ...options });
   context.after(group.leave);
   return group;
 }
@@ -94,26 +93,21 @@ describe('the handshake between devices', { concurrency: true }, () => {
     assert.match(refusals(problems)[0], /b does not know the group’s id/);
   });
 
-  it('refuses an id that could be guessed between devices, and no random one', async () => {
-    const guessable = [
-      'game',
-      'my-awesome-game-room',
-      'room-1767225600000',
-      'party-2027-01-05',
-      '12345678901234567890',
-    ];
-    for (const id of [
-      ...guessable,
-      'a'.repeat(40),
-      'abcdefghijklmnopqrstuvwxyz',
-      '00000000-0000-0000-0000-000000000000',
-    ])
-      await assert.rejects(joinGroup(id, over(fakePeerjs())), /could be guessed/, id);
-    for (let count = 0; count < 1000; count += 1) {
-      const bytes = createHash('sha256').update(String(count)).digest().subarray(0, 16);
-      const words = Array.from(new Uint32Array(Uint8Array.from(bytes).buffer), (part) => part.toString(36));
-      for (const id of [bytes.toString('hex'), bytes.toString('base64url'), words.join('')]) checkSecret(id);
-    }
+  it('accepts only an id with a random UUID or 128 bits in hexadecimal', async () => {
+    const found = (id) => joinGroup(id, { ...over(fakePeerjs()), store: memoryStore, joinOnly: false });
+    const words = ['game', 'p2p-shopping-list', 'my-nextjs-chat-room', 'project1whiteboard', 'room-1767225600000'];
+    const ofTimeOrName = ['6ba7b810-9dad-11d1-80b4-00c04fd430c8', '2ed6657d-e927-568b-95e1-2665a8aea6a2'];
+    for (const id of [...words, ...ofTimeOrName, '00000000-0000-0000-0000-000000000000', 'a'.repeat(40)])
+      await assert.rejects(found(id), /could be guessed.*getRandomValues/, id);
+    const hex = crypto.getRandomValues(new Uint8Array(16)).toHex();
+    const random = [crypto.randomUUID(), `game ${crypto.randomUUID().toUpperCase()}`, hex, `room_${hex.slice(2)}`];
+    await Promise.all(random.map(async (id) => (await found(id)).leave()));
+  });
+
+  it('refuses a token, with which the server would give two devices one name', async (context) => {
+    const { peerjs } = over(fakePeerjs());
+    peerjs.options.token = 'shared';
+    await assert.rejects(join(context, { peerjs }), { name: 'TypeError', message: /“token”/ });
   });
 
   it('closes a channel that it has dialled, if the other end does not accept its format', async (context) => {

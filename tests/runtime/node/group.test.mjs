@@ -14,9 +14,12 @@ const untilEqual = (groups) => eventually(() => new Set(groups.map(textOf)).size
 
 const increment = (count = 0) => count + 1;
 
+const FOUNDING = { store: memoryStore, joinOnly: false };
+
 /** Joins one peer of a to c, whom a busy machine does not time out. */
 async function joinOne(context, name, transport, options) {
-  const group = await joinGroup('test', { name, transport, members: [...'abc'], timeoutMs: 4000, ...options });
+  const defaults = { ...FOUNDING, members: [...'abc'], timeoutMs: 4000 };
+  const group = await joinGroup('test', { name, transport, ...defaults, ...options });
   context.after(group.leave);
   return group;
 }
@@ -24,7 +27,9 @@ const joinThree = (context, transport, options) =>
   Promise.all([...'abc'].map((name) => joinOne(context, name, transport, options)));
 
 async function joinAll(context, names, { transport = createBus(), ...options } = {}) {
-  const groups = await Promise.all([...names].map((name) => joinGroup('test', { name, transport, ...options })));
+  const groups = await Promise.all(
+    [...names].map((name) => joinGroup('test', { name, transport, ...FOUNDING, ...options })),
+  );
   context.after(() => Promise.all(groups.map((group) => group.leave())));
   await untilMet(groups);
   return groups;
@@ -106,16 +111,6 @@ describe('a split group', { concurrency: true }, () => {
     await eventually(() => few.every(({ status }) => status === 'offline'));
     await few[0].takeOver();
     await eventually(() => few.every(({ status, host }) => status === 'online' && host === 'd'));
-  });
-
-  it('goes on when a process restarts without a store', async (context) => {
-    const network = slowNetwork();
-    const [a, b] = await joinAll(context, 'ab', { transport: network, timeoutMs: 500 });
-    await a.set('x', 1);
-    network.receivers.delete('a');
-    await eventually(() => b.status === 'offline');
-    const again = await joinOne(context, 'a', network, { members: undefined, timeoutMs: 500 });
-    assert.equal(await again.update('x', increment), 2);
   });
 
   it('holds a change until the next host, even if that is the last peer', async (context) => {
@@ -218,6 +213,17 @@ describe('a group’s updates and presence', { concurrency: true }, () => {
     assert.equal(b.entries().length, 101);
   });
 
+  it('gives an update its own copy, and rejects one that changes it without returning it', async (context) => {
+    const [a] = await joinAll(context, 'a', { members: ['a'] });
+    await a.set('score', { points: [1] });
+    // Like an assignment outside strict mode, this does not throw for a frozen value.
+    const addPoint = (score) => void Reflect.set(score.points, 0, score.points[0] + 1);
+    const functions = [(score) => addPoint(score) ?? score, addPoint, () => undefined];
+    const [changed, forgotten, read] = await Promise.allSettled(functions.map((fn) => a.update('score', fn)));
+    assert.deepEqual([changed.value, read.value, a.get('score')], Array(3).fill({ points: [2] }));
+    assert.match(forgotten.reason.message, /changed its argument/);
+  });
+
   it('shows a presence until its peer goes, and never for the next owner of the name', async (context) => {
     const network = slowNetwork();
     const [a, b, c] = await joinThree(context, network);
@@ -313,16 +319,15 @@ describe('a group’s links and options', { concurrency: true }, () => {
 
   it('names what is wrong with its options', async () => {
     await assert.rejects(joinGroup('test', { name: 'a' }), /need a transport/);
-    await assert.rejects(joinGroup('test', { name: 'ann', transport: createBus() }), /a to p, or the option “members”/);
+    const own = { name: 'a', transport: createBus(), store: memoryStore };
+    await assert.rejects(joinGroup('test', { ...own, name: 'ann' }), /a to p, or the option “members”/);
+    await assert.rejects(joinGroup('test', { ...own, joinOnly: 1 }), /joinOnly.*true or false/);
     await assert.rejects(joinGroup('test', { store: memoryStore() }), /a function/);
     await assert.rejects(
       joinGroup('test', { peerjs: { Peer: class {}, options: {} } }),
       /host of the signalling server/,
     );
-    await assert.rejects(
-      joinGroup('test', { name: 'a b', members: ['a b'], transport: createBus() }),
-      /Invalid member/,
-    );
-    await assert.rejects(joinGroup('test', { name: 'a', transport: createBus(), timeoutMs: 5 }), /500 to 20000/);
+    await assert.rejects(joinGroup('test', { ...own, name: 'a b', members: ['a b'] }), /Invalid member/);
+    await assert.rejects(joinGroup('test', { ...own, timeoutMs: 5 }), /500 to 20000/);
   });
 });

@@ -28,9 +28,9 @@ import { randomWord } from './random.js';
  * @property {() => number} timeoutMs
  * @property {(id: string) => boolean} isBusy - whether much data is on its way to or from a peer
  * @property {() => boolean} expectsMore - whether a further peer is about to take part
- * @property {() => boolean} mayFound
- * @property {boolean} areNamesOwned - see choice.js
- * @property {boolean} hasWitness - see choice.js
+ * @property {boolean} mayFound - whether its side founds the group if it knows of none
+ * @property {() => boolean} hasFoundAll - false while a silent name may be in use
+ * @property {import('./copy.js').Mode} mode
  * @property {Site | null} site - only a tab has one
  * @property {(update: import('./ledger.js').Update) => void} onUpdate
  * @property {(key: string, json: string) => void} onDiscarded
@@ -208,11 +208,17 @@ export class Agreement {
 
   /** @param {number} term @param {import('./election.js').Result} result */
   #lead(term, { base, others, absences, pledges }) {
-    const { id, timeoutMs, onDiscarded } = this.#peer;
+    const { id, mode, timeoutMs, onDiscarded } = this.#peer;
     const ledger = this.#ledger;
     this.#election = null;
     this.#markBefore = this.copy.mark;
-    if (!absences) base.beginEra(randomWord(), { id: randomWord(), members: [id], timeoutMs: timeoutMs() });
+    if (!absences)
+      base.beginEra(randomWord(), {
+        id: randomWord(),
+        members: [id],
+        timeoutMs: timeoutMs(),
+        mode: base.nextMode(mode),
+      });
     const discarded = others.flatMap((other) => base.merge(other));
     const isNew = !absences || others.length > 0;
     if (isNew || base !== ledger.copy) ledger.replace(base);
@@ -263,7 +269,7 @@ export class Agreement {
 
   /** @param {string} from @param {number} term */
   #handlePrepare(from, term) {
-    const { id, journal, send, onChange } = this.#peer;
+    const { id, journal, send, mayFound, onChange } = this.#peer;
     if (from !== this.#candidate) return;
     if (term < this.term || (term === this.term && from !== this.#promisedTo)) return this.#reportLost();
     if (term > this.term) journal.save({ term });
@@ -275,6 +281,7 @@ export class Agreement {
       farewells: [...this.#formers, ...this.#farewells],
       formers: this.#formers.map((former) => former.id),
       tie: this.wonTie,
+      mayFound,
     };
     journal.after(() => send(from, { kind: 'promise', term, pledge }));
     onChange();

@@ -32,15 +32,16 @@ function errorOf(outcome, hasLeft) {
  */
 function computeAll(calls, json) {
   let latest = json;
-  let value = parseValue(json);
   const outcomes = calls.map(({ compute, resolve, reject }) => {
     try {
-      const computed = compute(value);
-      if (computed !== undefined) {
-        latest = checkSize(jsonOf(computed));
-        value = parseValue(latest);
-      }
-      const result = value;
+      // Outside strict mode, an assignment to a frozen value would be ignored without an error.
+      const given = structuredClone(parseValue(latest));
+      const before = JSON.stringify(given);
+      const computed = compute(given);
+      if (computed !== undefined) latest = checkSize(jsonOf(computed));
+      else if (JSON.stringify(given) !== before)
+        throw new TypeError('The function of an update has changed its argument, but has not returned it.');
+      const result = parseValue(latest);
       return () => resolve(result);
     } catch (error) {
       return () => reject(error);

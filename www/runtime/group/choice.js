@@ -15,6 +15,7 @@ import { hasQuorum } from './quorum.js';
  * @property {Farewell[]} farewells - those that it has heard, and those of `formers`
  * @property {string[]} formers - the ids of the earlier starts whose store it has
  * @property {string | null} tie - the roll whose tie it has won
+ * @property {boolean} mayFound
  */
 /**
  * What the tabs of a site can see of each other without an answer.
@@ -28,7 +29,6 @@ import { hasQuorum } from './quorum.js';
  * @typedef {object} Evidence
  * @property {Pledge[]} pledges
  * @property {Survey | null} survey
- * @property {boolean} areNamesOwned - a peer's name proves that its earlier owner has ended
  * @property {boolean} hasWitness - a tie between two members has to be won. Otherwise the first of them wins it
  */
 
@@ -65,7 +65,7 @@ export function choose(evidence) {
 }
 
 /** @param {Summary} base @param {Evidence} evidence @returns {Absences} */
-export function absencesOf({ mark, view }, { pledges, survey, areNamesOwned, hasWitness }) {
+export function absencesOf({ mark, view }, { pledges, survey, hasWitness }) {
   const present = pledges.map(({ id }) => id);
   const rolls = rollsOf(view);
   const absent = rolls.flatMap(({ members }) => members).filter((id) => !present.includes(id));
@@ -73,8 +73,8 @@ export function absencesOf({ mark, view }, { pledges, survey, areNamesOwned, has
   const isKnownWhole = (/** @type {string} */ id) =>
     survey?.stored.includes(id) ||
     farewells.some((one) => one.id === id && one.floor[0] === mark[0] && compareMarks(one.floor, mark) <= 0);
-  const hasEnded = (/** @type {string} */ id) =>
-    survey ? !survey.alive.includes(id) : areNamesOwned && present.some((other) => nameOf(other) === nameOf(id));
+  // A device holds no lock on this site, whether it is alive or not.
+  const hasEnded = (/** @type {string} */ id) => view?.roll.mode === 'tab' && survey?.alive.includes(id) === false;
   const isWon = (/** @type {import('./copy.js').Roll} */ { id, members }) =>
     members.length === 2 &&
     (hasWitness ? pledges.some(({ tie }) => tie === id) : present.includes(members[0] ?? '')) &&

@@ -8,7 +8,11 @@
 
 /** A position in an era. @typedef {[era: string, term: number, index: number]} Mark */
 /** `rank` decides between two values from stores of format 3 or earlier. @typedef {{json: string, mark: Mark, rank?: number}} Value */
-/** The ids of the peers that decide. `timeoutMs` sets the times of a tie-break. @typedef {{id: string, members: string[], timeoutMs: number}} Roll */
+/** How a group's peers are connected: as tabs, as devices, or by the program's own transport. @typedef {'tab' | 'device' | 'own'} Mode */
+/**
+ * The ids of the peers that decide. `timeoutMs` sets the times of a tie-break. The rolls of version 0.3.0 lack `mode`.
+ * @typedef {{id: string, members: string[], timeoutMs: number, mode?: Mode | undefined}} Roll
+ */
 /** While `former` is there, decisions need a quorum of both rolls. @typedef {{roll: Roll, former?: Roll}} View */
 /** @typedef {'stale' | 'full'} Refusal */
 /**
@@ -124,6 +128,14 @@ export class Copy {
       this.sessions.set(id, session);
     }
     for (const id of this.sessions.keys()) if (this.sessions.size > SESSIONS_MAX) this.sessions.delete(id);
+  }
+
+  /**
+   * The mode of its next roll. Values without a mode may be a device's, so a tab does not claim them for tabs.
+   * @param {Mode} mode - the host's
+   */
+  nextMode(mode) {
+    return mode === 'tab' && this.era !== '' ? this.view?.roll.mode : mode;
   }
 
   /** @param {string} era @param {Roll} roll */

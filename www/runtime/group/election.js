@@ -84,7 +84,7 @@ export class Election {
   }
 
   #advance() {
-    const { id, nowMs, timeoutMs, site, areNamesOwned, hasWitness } = this.#peer;
+    const { id, nowMs, timeoutMs, site, mode } = this.#peer;
     if (this.#isOver || !this.#pledges.has(id)) return;
     const isLate = nowMs() - this.#startMs > timeoutMs();
     if (!isLate && this.peers.some((peer) => !this.#pledges.has(peer))) return;
@@ -96,7 +96,7 @@ export class Election {
     const promised = pledges.flatMap(({ farewells }) => farewells.map(({ term }) => term));
     const latestTerm = Math.max(this.#survey?.term ?? 0, ...promised);
     if (latestTerm >= this.term) return this.#owner.onOutdated(latestTerm);
-    const evidence = { pledges, survey: this.#survey, areNamesOwned, hasWitness };
+    const evidence = { pledges, survey: this.#survey, hasWitness: mode === 'device' };
     const chosen = choose(evidence);
     const latest = latestCopies(evidence);
     if (!chosen && !this.#isForced) {
@@ -115,8 +115,8 @@ export class Election {
   }
 
   /**
-   * A group is founded if none is known. So it is if all its members said goodbye while these peers were joining it for
-   * the first time, as it would be a moment later.
+   * A group is founded if one of these peers may do so, and none is known. So it is if all its members said goodbye while
+   * these peers were joining it for the first time, as it would be a moment later.
    * @param {Summary[]} latest
    * @param {Evidence} evidence
    */
@@ -131,7 +131,8 @@ export class Election {
     // A silent tab without a store may have the group's values.
     const isUnknown = (/** @type {string} */ id) =>
       !survey?.stored.includes(id) && !pledges.some((one) => one.id === id);
-    return latest.every(isDeserted) && !survey?.alive.some(isUnknown) && this.#peer.mayFound();
+    const isAsked = pledges.some(({ mayFound }) => mayFound);
+    return isAsked && latest.every(isDeserted) && !survey?.alive.some(isUnknown) && this.#peer.hasFoundAll();
   }
 
   #block() {

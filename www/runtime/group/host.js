@@ -258,7 +258,8 @@ export class Host {
       this.#append({ view: { roll: view.roll } });
     } else if (this.#needsRoll && [...this.#followers.values()].every(({ stored }) => stored > 0)) {
       this.#needsRoll = false;
-      const roll = { id: randomWord(), members: this.members, timeoutMs: this.#peer.timeoutMs() };
+      const mode = this.#copy.nextMode(this.#peer.mode);
+      const roll = { id: randomWord(), members: this.members, timeoutMs: this.#peer.timeoutMs(), mode };
       this.#append({ view: { roll, former: view.roll } });
     } else {
       return;

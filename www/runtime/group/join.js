@@ -25,13 +25,14 @@ const PROTOCOL = 'watercraft-group';
 const VERSION = /** @type {any} */ (globalThis).CONSENSUS_LAB_VERSION;
 const OPTIONS = ['name', 'transport', 'members', 'peerjs', 'store', 'timeoutMs', 'joinOnly', 'onProblem'];
 
-/** Throws if one is invalid. @param {GroupOptions} options @param {import('./seats.js').Seating} seating */
-function settingsOf(options, seating) {
-  const { timeoutMs = TIMEOUT_MS[seating.kind], joinOnly = false } = options;
+/** Throws if one is invalid. @param {GroupOptions} options @param {import('./copy.js').Mode} mode */
+function settingsOf(options, mode) {
+  // Only a tab can see that a group does not exist. To any other peer, its members may just be out of reach.
+  const { timeoutMs = TIMEOUT_MS[mode], joinOnly = mode !== 'tab' } = options;
   if (!(Number.isFinite(timeoutMs) && timeoutMs >= TIMEOUT_MS_MIN && timeoutMs <= TIMEOUT_MS_MAX))
     throw invalid('timeoutMs', `a number from ${TIMEOUT_MS_MIN} to ${TIMEOUT_MS_MAX}`, timeoutMs);
   if (typeof joinOnly !== 'boolean') throw invalid('joinOnly', 'true or false', joinOnly);
-  const pulses = Math.floor(Math.min(timeoutMs / HEARTBEATS[seating.kind], HEARTBEAT_MS_MAX[seating.kind]) / PULSE_MS);
+  const pulses = Math.floor(Math.min(timeoutMs / HEARTBEATS[mode], HEARTBEAT_MS_MAX[mode]) / PULSE_MS);
   return { timeoutMs, heartbeatMs: Math.max(1, pulses) * PULSE_MS, joinOnly };
 }
 
@@ -67,7 +68,7 @@ export async function joinGroup(id, options = {}) {
   checkObject('options', options, OPTIONS);
   const report = listenersOf(options).onProblem;
   const seating = seatingOf(id, options);
-  const { timeoutMs, heartbeatMs, joinOnly } = settingsOf(options, seating);
+  const { timeoutMs, heartbeatMs, joinOnly } = settingsOf(options, seating.mode);
   const mirror = new Mirror();
   /** @type {Set<(value: undefined) => void>} */
   const subscribers = new Set();
@@ -110,6 +111,7 @@ export async function joinGroup(id, options = {}) {
     id,
     protocol: `${PROTOCOL} ${id}`,
     version: VERSION,
+    mode: seating.mode,
     pulse,
     timeoutMs,
     heartbeatMs,

@@ -42,7 +42,7 @@ function tuple(...checks) {
 }
 
 const mark = tuple(text, count, count);
-const roll = object({ id: text, members: listOf(text), timeoutMs: Number.isFinite });
+const roll = object({ id: text, members: listOf(text), timeoutMs: Number.isFinite, mode: optional(text) });
 const view = object({ roll, former: optional(roll) });
 const changeEntry = object({
   by: text,
@@ -66,6 +66,7 @@ const pledge = object({
   farewells: listOf(farewell),
   formers: listOf(text),
   tie: orNull(text),
+  mayFound: (value) => typeof value === 'boolean',
 });
 const ofTerm = (fields = {}) => object({ term: count, ...fields });
 

@@ -41,6 +41,7 @@ import { Wire } from './wire.js';
  * @property {string} id
  * @property {string} protocol - packets and stores have it, so those of another group are refused
  * @property {string} version - the lab's
+ * @property {import('./copy.js').Mode} mode
  * @property {import('./pulse.js').Pulse} pulse
  * @property {number} timeoutMs
  * @property {number} heartbeatMs - between the greetings of the host
@@ -178,20 +179,21 @@ export class Peer {
     for (const member of members) links.greet(member);
     const hasValues = past.copy.era !== '';
     await this.#collect({ hasValues, isReturning });
-    const mayFound = !joinOnly || isReturning || hasValues;
+    const mayBeAlone = !joinOnly || isReturning || hasValues;
     // The founder may be starting at the same moment.
-    if (!mayFound) await this.#waitFor(() => links.names().length === 0 || links.running().length > 0);
+    if (!mayBeAlone) await this.#waitFor(() => links.names().length === 0 || links.running().length > 0);
     this.#throwIfEnded();
     if (this.#refusal && links.names().length === 0) throw new Error(this.#refusal);
-    const noPeer = () => new Error(`No peer of the group “${id}” is running. Try again when one is.`);
-    if (!mayFound && links.running().length === 0) throw noPeer();
+    const noPeer = () =>
+      new Error(`No peer of the group “${id}” is running. Try again when one is. A new group needs “joinOnly: false”.`);
+    if (!mayBeAlone && links.running().length === 0) throw noPeer();
 
-    const agreement = this.#startAgreement(disk, past, mayFound);
+    const agreement = this.#startAgreement(disk, past);
     const isSettled = () => agreement.isMember() || agreement.isBlocked();
     while (!this.#end && !isSettled()) await pulse.next();
     this.#throwIfEnded();
     if (agreement.host() === null) {
-      if (!mayFound && agreement.copy.era === '' && links.running().length === 0) throw noPeer();
+      if (!mayBeAlone && agreement.copy.era === '' && links.running().length === 0) throw noPeer();
       this.#showUnconfirmed(agreement);
     }
     this.#collected.clear();
@@ -203,10 +205,10 @@ export class Peer {
     if (this.#end) throw this.#end;
   }
 
-  /** @param {import('./journal.js').Disk | null} disk @param {Past} past @param {boolean} mayFound */
-  #startAgreement(disk, past, mayFound) {
+  /** @param {import('./journal.js').Disk | null} disk @param {Past} past */
+  #startAgreement(disk, past) {
     const { site = null, device } = this.#seat;
-    const { pulse, onUpdate, onProblem } = this.#context;
+    const { mode, joinOnly, pulse, onUpdate, onProblem } = this.#context;
     const links = this.#links;
     this.#journal = new Journal({
       disk,
@@ -223,9 +225,10 @@ export class Peer {
       timeoutMs: () => links.timeoutMs(),
       isBusy: (id) => links.isBusy(nameOf(id)) || this.#copies.isFetching(nameOf(id)),
       expectsMore: () => links.names().length > links.running().length || this.#awaitsAnswer(),
-      mayFound: () => mayFound && (device?.hasFoundAll() ?? true),
-      areNamesOwned: !site && !device,
-      hasWitness: device !== undefined,
+      // A store of format 3 or earlier has values, but no members to wait for.
+      mayFound: !joinOnly || (past.copy.era !== '' && !past.copy.view),
+      hasFoundAll: () => device?.hasFoundAll() ?? true,
+      mode,
       site,
       onUpdate,
       onDiscarded: (key, json) => {

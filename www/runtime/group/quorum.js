@@ -8,7 +8,7 @@
  * What a host has established about the members that do not answer. All are ids, of which each start of a peer has its own.
  * @typedef {object} Absences
  * @property {string[]} gone - they take no further part, and the host has all that they may have confirmed
- * @property {string[]} dead - they take no further part, but what they had is lost
+ * @property {string[]} dead - tabs that have ended. What they had is lost, unless they are also gone
  * @property {[former: string, heir: string][]} heirs - the peers that have started from the stores of gone members
  * @property {string[]} ties - the rolls of two members whose tie the host's side has won
  * @property {boolean} isFenced - no other host can confirm anything now, and no store has more than the host

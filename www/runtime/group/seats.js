@@ -12,13 +12,12 @@ import { ownStorage, siteStorage } from './storage.js';
 
 /** @import { GroupOptions } from '../types/runtime.js' */
 /** @import { Context, Seat } from './peer.js' */
+/** @import { StoreOf } from './storage.js' */
 
 /**
  * `take` prefers the name that the page had before, and calls `onLost` if another peer takes its name later.
- * @typedef {{kind: 'tab' | 'device' | 'own', take: (context: Context, preferred: string | undefined, onLost: () => void) => Promise<Seat>}} Seating
+ * @typedef {{mode: import('./copy.js').Mode, take: (context: Context, preferred: string | undefined, onLost: () => void) => Promise<Seat>}} Seating
  */
-
-/** @typedef {Omit<GroupOptions, 'store'> & {store: import('./storage.js').StoreOf}} Options */
 
 /** For how many timeouts a starting peer waits for a first answer, and for a tab that it knows to be there. */
 const SEARCH_TIMEOUTS = 2;
@@ -27,28 +26,34 @@ const TAB_TIMEOUTS = 4;
 /** As the names of nodes. */
 const NAME = /^[\p{L}\p{N}][\p{L}\p{N}\p{M}_'-]{0,23}$/u;
 
-/** IndexedDB, where a page or its worker has it. @param {string} id @returns {GroupOptions['store']} */
+/** IndexedDB. Throws if it cannot be used. @param {string} id @returns {NonNullable<GroupOptions['store']>} */
 function defaultStore(id) {
-  if (!hasSiteLocks() || !globalThis.indexedDB) return undefined;
+  if (!hasSiteLocks() || !globalThis.indexedDB)
+    throw new TypeError(
+      'Except on a page with HTTPS or on localhost, a group needs the option “store”. To keep nothing, pass memoryStore.',
+    );
   return (name) => indexedDbStore(`consensus-lab group ${id} ${name}`);
 }
 
 /** Throws if the options do not fit together. @param {string} id @param {GroupOptions} given @returns {Seating} */
 export function seatingOf(id, given) {
-  const { name, members, transport, peerjs, store = defaultStore(id) } = given;
-  // A store in memory would end with its peer, and so holds nothing that the peer does not.
-  const options = { ...given, store: store === memoryStore ? undefined : store };
-  if (store !== undefined && typeof store !== 'function')
-    throw invalid('store', 'a function from a peer’s name to its store', store);
+  const { name, members, transport, peerjs } = given;
+  if (given.store !== undefined && typeof given.store !== 'function')
+    throw invalid('store', 'a function from a peer’s name to its store', given.store);
   if (transport !== undefined && peerjs !== undefined) throw new TypeError('Pass either “transport” or “peerjs”.');
-  if (transport !== undefined) return ownSeating(transport, options);
-  if (name !== undefined || members !== undefined)
+  if (transport === undefined && (name !== undefined || members !== undefined))
     throw new TypeError('The options “name” and “members” need a transport: a tab takes a free name by itself.');
-  return peerjs === undefined ? tabSeating(options) : deviceSeating(id, peerjs, options);
+  if (peerjs !== undefined) checkPeerjs(id, peerjs);
+  else if (transport === undefined && !hasSiteLocks())
+    throw new Error('A group of tabs needs a page on HTTPS or localhost. Elsewhere, pass a name and a transport.');
+  // A store in memory would end with its peer, and so holds nothing that the peer does not.
+  const store = given.store === memoryStore ? undefined : (given.store ?? defaultStore(id));
+  if (transport !== undefined) return ownSeating(transport, given, store);
+  return peerjs === undefined ? tabSeating(store) : deviceSeating(peerjs, store);
 }
 
-/** @param {Seat['transport']} transport @param {Options} options @returns {Seating} */
-function ownSeating(transport, { name, members: listed, store }) {
+/** @param {Seat['transport']} transport @param {GroupOptions} options @param {StoreOf} store @returns {Seating} */
+function ownSeating(transport, { name, members: listed }, store) {
   checkMethods('transport', transport, ['open']);
   const members = checkTexts('members', listed ?? PLACES);
   for (const [index, member] of members.entries())
@@ -57,7 +62,7 @@ function ownSeating(transport, { name, members: listed, store }) {
   if (name === undefined || !members.includes(name))
     throw invalid('name', listed ? 'one of the members' : 'a letter from a to p, or the option “members” too', name);
   return {
-    kind: 'own',
+    mode: 'own',
     async take(context) {
       /** @type {Seat['expectsMore']} */
       function expectsMore(links, waitedMs) {
@@ -71,12 +76,10 @@ function ownSeating(transport, { name, members: listed, store }) {
   };
 }
 
-/** @param {Options} options @returns {Seating} */
-function tabSeating({ store }) {
-  if (!hasSiteLocks())
-    throw new Error('A group of tabs needs a page on HTTPS or localhost. Elsewhere, pass a name and a transport.');
+/** @param {StoreOf} store @returns {Seating} */
+function tabSeating(store) {
   return {
-    kind: 'tab',
+    mode: 'tab',
     async take(context, preferred) {
       const place = await takePlace(context, preferred);
       const storage = store
@@ -99,20 +102,28 @@ function tabSeating({ store }) {
   };
 }
 
-/** @param {string} id @param {NonNullable<GroupOptions['peerjs']>} peerjs @param {Options} options @returns {Seating} */
-function deviceSeating(id, peerjs, { store }) {
+/** @param {string} id @param {NonNullable<GroupOptions['peerjs']>} peerjs */
+function checkPeerjs(id, peerjs) {
   checkObject('peerjs', peerjs, ['Peer', 'options']);
   if (typeof peerjs.Peer !== 'function') throw invalid('peerjs.Peer', 'the class Peer of PeerJS', peerjs.Peer);
   checkObject('peerjs.options', peerjs.options);
   checkText('host of the signalling server', peerjs.options.host);
+  if (Object(peerjs.options).token !== undefined)
+    throw new TypeError(
+      'A group cannot use PeerJS’s option “token”: the signalling server would give two devices with one token the same name.',
+    );
   checkSecret(id);
+}
+
+/** @param {NonNullable<GroupOptions['peerjs']>} peerjs @param {StoreOf} store @returns {Seating} */
+function deviceSeating(peerjs, store) {
   // Two tabs would otherwise overwrite each other's store.
   if (store && !hasSiteLocks() && 'document' in globalThis)
-    throw new Error('A store needs a page on HTTPS or localhost.');
+    throw new Error('A store needs a page on HTTPS or localhost. To keep nothing, pass memoryStore.');
   /** @type {Map<string, number>} */
   const lostMs = new Map();
   return {
-    kind: 'device',
+    mode: 'device',
     async take(context, preferred, onLost) {
       // The store goes by a place within this site, whatever the device's name in the group is.
       const place = store && hasSiteLocks() ? await takePlace(context) : null;

@@ -73,14 +73,14 @@ export class Signalling {
     this.#probedMs = pulse.nowMs;
     this.#connectedMs = pulse.nowMs;
     this.#askedMs = pulse.nowMs;
-    this.#client = this.#register(this.#token);
+    this.#client = this.#register();
   }
 
-  /** @param {string} token @returns {Client} */
-  #register(token) {
+  /** @returns {Client} */
+  #register() {
     const { Peer, options } = this.#peerjs;
     // Without `config`, PeerJS would contact public STUN and TURN servers.
-    const settings = { ...options, token, config: options.config ?? { iceServers: [] } };
+    const settings = { ...options, token: this.#token, config: options.config ?? { iceServers: [] } };
     const client = /** @type {Client} */ (new Peer(this.#id, /** @type {never} */ (settings)));
     client.on('open', () => this.#handleAnswer());
     client.on('connection', (channel) => {
@@ -88,7 +88,7 @@ export class Signalling {
       else this.#early.push(channel);
     });
     client.on('disconnected', () => client === this.#client && this.#setUp(false));
-    client.on('error', (error) => client === this.#client && this.#handleError(error, token));
+    client.on('error', (error) => client === this.#client && this.#handleError(error));
     client.socket?.on('message', ({ type, src, payload }) => {
       if (type === 'OFFER' || type === 'ANSWER') this.#listener?.onSignal(src);
       const onReturn = src === this.#id && this.#probes.get(payload?.connectionId);
@@ -102,20 +102,12 @@ export class Signalling {
     return client;
   }
 
-  /** @param {Error & {type?: string}} error @param {string} token */
-  #handleError(error, token) {
+  /** @param {Error & {type?: string}} error */
+  #handleError(error) {
     // PeerJS has the id only in the text.
     if (error.type === 'peer-unavailable') return this.#listener?.onUnused(messageOf(error).split(' ').at(-1) ?? '');
-    const isTaken = error.type === 'unavailable-id';
-    const given = Object(this.#peerjs.options).token;
-    if (!this.#hasBeenUp && !isTaken && given && token !== given) {
-      // The server may admit only the program's token.
-      this.#client.destroy();
-      this.#client = this.#register(given);
-      return;
-    }
     if (!this.#hasBeenUp) this.error = error;
-    if (isTaken) this.#listener?.onTaken();
+    if (error.type === 'unavailable-id') this.#listener?.onTaken();
     this.#pulse.wake();
   }
 
@@ -175,7 +167,7 @@ export class Signalling {
     this.#askedMs = nowMs;
     if (this.#hasBeenUp && !this.#client.destroyed) return this.#client.reconnect();
     this.#client.destroy();
-    this.#client = this.#register(this.#token);
+    this.#client = this.#register();
   }
 
   close() {

@@ -31,12 +31,17 @@ import { readRecords, recordsOf } from './records.js';
 const VACANT = '{}';
 /** A roll can name only the latest few starts of a store. */
 const IDS_MAX = 32;
+const MODE_TEXTS = {
+  tab: 'tabs, which is joined without “peerjs” or “transport”',
+  device: 'devices, which is joined with “peerjs”',
+  own: 'processes, which is joined with “transport”',
+};
 
 /** @returns {Opened} */
 const nothing = () => ({ ...readRecords([]), disk: null });
 
 /** @param {Context} context @param {Store} given @param {string} name @param {readonly string[]} members @returns {Promise<Opened>} */
-async function load({ protocol, onProblem }, given, name, members) {
+async function load({ protocol, mode, onProblem }, given, name, members) {
   checkMethods('store', given, ['read', 'append', 'replace']);
   const store = watchedStore(given, name, onProblem);
   const read = async () => {
@@ -45,7 +50,11 @@ async function load({ protocol, onProblem }, given, name, members) {
   };
   const { disk, records } = await openDisk({ ...store, read }, { protocol, name, members, added: [] }, 0, () => false);
   try {
-    return { ...readRecords(records), disk };
+    const stored = readRecords(records);
+    // Each mode has its own proof that absent members decide nothing, which does not hold for those of another.
+    const storedMode = stored.copy.view?.roll.mode ?? mode;
+    if (storedMode !== mode) throw new Error(`It belongs to a group of ${MODE_TEXTS[storedMode]}.`);
+    return { ...stored, disk };
   } catch (error) {
     throw new Error(`The store of ${name} cannot be used. ${messageOf(error)}`, { cause: error });
   }

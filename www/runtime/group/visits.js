@@ -40,7 +40,7 @@ export class Visits {
 
   #watchPage() {
     const { signal } = this.#events;
-    const { kind } = this.#seating;
+    const { mode } = this.#seating;
     let onHidden = () => {};
     const goAway = () => {
       this.#isAway = true;
@@ -54,7 +54,7 @@ export class Visits {
     };
     /** @param {PageTransitionEvent} event */
     const onPageHide = ({ persisted }) => {
-      if (persisted && kind === 'own') return;
+      if (persisted && mode === 'own') return;
       onHidden = persisted ? goAway : () => this.#peer?.farewell(true);
       // Pages save in `visibilitychange`, which may still follow. A listener that is added now comes after theirs.
       if (document.hidden) onHidden();
@@ -62,7 +62,7 @@ export class Visits {
     };
     addEventListener('pagehide', onPageHide, { signal });
     addEventListener('pageshow', comeBack, { signal });
-    if (kind !== 'tab') return;
+    if (mode !== 'tab') return;
     document.addEventListener('freeze', goAway, { signal });
     document.addEventListener('resume', comeBack, { signal });
   }
@@ -71,7 +71,7 @@ export class Visits {
     const name = this.#peer?.name ?? '';
     this.#isInterrupted = true;
     void this.#peer?.stop();
-    this.#joining ??= this.#join(this.#seating.kind === 'device' ? RETURN_MS : 0).catch((error) =>
+    this.#joining ??= this.#join(this.#seating.mode === 'device' ? RETURN_MS : 0).catch((error) =>
       this.#context.onProblem({ name, kind: 'stopped', message: messageOf(error) }),
     );
   }

@@ -226,7 +226,7 @@ export interface GroupOptions {
   transport?: Transport;
   /**
    * Connects devices over WebRTC, in place of a transport: the class `Peer` of the package `peerjs`, and its options.
-   * `host` is the signalling server, and is required. Without `config`, no STUN or TURN server is used.
+   * `host` is the signalling server, and is required. Without `config`, no STUN or TURN server is used. `token` is refused.
    */
   peerjs?: {
     Peer: new (id: string, options: never) => object;
@@ -237,7 +237,10 @@ export interface GroupOptions {
    * twice as long for a first answer. From 500 to 20,000; the default is 1,500, and 4,000 with `peerjs`.
    */
   timeoutMs?: number;
-  /** Never founds a new group: joining rejects unless a peer is running or a store has the group's values. */
+  /**
+   * Unless a peer is running or a store has the group's values, `true` makes joining reject, and `false` founds the group.
+   * The default is `true` with `peerjs` or a transport. Pass `false` there only for a new id.
+   */
   joinOnly?: boolean;
   /** Only with a transport, which needs it: this peer's name, one of `members`. */
   name?: string;
@@ -245,7 +248,7 @@ export interface GroupOptions {
   members?: readonly string[];
   /**
    * Keeps the values while no peer runs. It must return a separate store for each name, and a tab calls it for several.
-   * The default is IndexedDB on a page with HTTPS or on localhost, and elsewhere memory. `memoryStore` keeps nothing.
+   * The default is IndexedDB on a page with HTTPS or on localhost. Elsewhere it is required. `memoryStore` keeps nothing.
    */
   store?: (name: string) => Store;
   /** The default writes a warning to the console. After the kind `stopped`, the peer has left. */
@@ -287,8 +290,8 @@ export interface Group<Value = Json, Presence = Json> {
   /** As `set`. The key need not exist. */
   delete(key: string): Promise<void>;
   /**
-   * Sets a key to the result of `fn`, which runs again if the host has another version than it saw. If it returns
-   * `undefined`, the key stays as it is. Resolves with the key's value right after the update. Rejects as `set` does,
+   * Sets a key to the result of `fn`, which gets a copy of the value, and runs again if the host has another version. If it returns
+   * `undefined`, the key stays as it is, and it must not have changed the copy. Resolves with the key's value right after the update. Rejects as `set` does,
    * or with what `fn` throws.
    */
   update(key: string, fn: (value: Value | undefined) => Value | undefined): Promise<Value | undefined>;
