@@ -78,11 +78,11 @@ export class Drawers {
     this.#page.editor.showError({ message, detail: null });
   }
 
-  /** @param {boolean} hasEditor - the first run can take the draft @param {string} refusal - of the address, or '' */
-  begin(hasEditor, refusal) {
+  /** @param {boolean} isOwn - the draft was typed beside the first run @param {string} refusal - of the address, or '' */
+  begin(isOwn, refusal) {
     this.#refusal = refusal;
     if (!this.#draft) return;
-    if (hasEditor) this.#page.runs.shown().draft = this.#draft.text;
+    if (isOwn) this.#page.runs.shown().draft = this.#draft.text;
     else this.#draft = null;
   }
 
@@ -132,7 +132,9 @@ export class Drawers {
   /** Follows the shown run. @param {import('./runs/runs.js').Run} run @param {import('../lab/engine/messages.js').Lab} lab */
   show(run, lab) {
     const { editor } = this.#page;
-    const { element, draft, isEdited } = run;
+    const { element, isEdited } = run;
+    // The home screen has opened a run of its own since `begin`.
+    const draft = run.draft ?? this.#draft?.text ?? null;
     const { script } = lab.setup;
     // A trace can be neither edited nor checked.
     const isTrace = showsTrace(lab);

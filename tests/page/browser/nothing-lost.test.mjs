@@ -46,8 +46,9 @@ eachBrowser.main('a typed script outlasts a reload, other typing and its tab', a
   await openEditor(page);
   await write(page, MINE);
   await reload(page);
-  await openEditor(page);
-  const other = `${await poll(() => textIn(page, '#script')).match(/protocol/)}#`;
+  await page.waitForSelector('#editor:not([hidden])');
+  await poll(() => textIn(page, '#script')).equal(MINE);
+  const other = 'protocol watercraft\n';
   await write(page, other);
   const isAsked = await asksBeforeLeaving(page);
   assert.equal(isAsked, false);

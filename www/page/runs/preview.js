@@ -1,4 +1,7 @@
-/** Follows the file that `consensus-lab serve` was given. A script is shown again after each save, and frames as they come. */
+/**
+ * Follows the file that `consensus-lab serve` was given. A script is shown again after each save, and frames as they come.
+ * A run that a link has opened is never replaced, and only gains the frames that continue its own.
+ */
 
 import { readCoreQuery } from './core-query.js';
 import { OWN, hasWork, isHome } from './runs.js';
@@ -12,11 +15,15 @@ import { isSavedRun } from '../../lab/run/saved/record.js';
 
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'warn'> & {retract: (words: string) => void}} Page */
 
+/** @typedef {import('./runs.js').Run} Run */
+
 /** Where that server has the user's files. */
 const OWN_FILES = '/own/';
 const POLL_MS = 400;
 /** A large file is read less often, so that reading takes at most this share of the time. */
 const BUSY_SHARE = 0.2;
+const OTHER_RUN =
+  'This is the linked run. The file has changed: to follow it, open the address that “serve” has printed.';
 
 /** @param {Page} page */
 export async function followServedScript(page) {
@@ -29,11 +36,11 @@ export async function followServedScript(page) {
   // A file that could not be opened may only end in the middle of a line.
   let previous = lab ? known : null;
   // A reload continues the tab's run, which may be older than the file. And the file may have grown since it was opened.
-  if (!lab || (isTheFiles(first) && (first.lesson?.text || lab.setup.script || lab.script()) !== known))
-    known = lab && showsFrames(lab) ? lab.script() : null;
+  const isOlder = !lab || (isTheFiles(first) && (first.lesson?.text || lab.setup.script || lab.script()) !== known);
+  if (isOlder && !first.isLinked) known = framesOf(first);
   let warning = '';
-  /** @type {string | null} */
-  let refused = null;
+  /** The last text that was dealt with, and the linked run that was shown then. @type {{text?: string, linked?: Run | null}} */
+  let tried = {};
   for (let pauseMs = POLL_MS; ;) {
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
     const beganMs = performance.now();
@@ -44,33 +51,56 @@ export async function followServedScript(page) {
     // A program may be in the middle of a line.
     const text = whole === previous || isScript(whole) ? whole : whole.slice(0, whole.lastIndexOf('\n') + 1);
     previous = whole;
-    if (!text || text === refused || (text === known && !refused)) continue;
-    const error = await show(page, text, known);
+    const linked = page.runs.shown().isLinked ? page.runs.shown() : null;
+    if (!text || (text === tried.text && linked === tried.linked)) continue;
+    tried = { text, linked };
+    const words = await (linked ? extendLinked(linked, text, known) : show(page, text, known));
+    if (!linked && words === '') known = text;
+    // A linked run's file may go on growing, and the user may have dismissed the warning.
+    if (linked && words === warning) continue;
     page.retract(warning);
-    warning = error && `${isScript(text) ? 'The saved script cannot be run' : 'The file cannot be shown'}. ${error}`;
-    if (error) page.warn(warning);
-    else known = text;
-    refused = error ? text : null;
+    warning = words;
+    if (warning) page.warn(warning);
   }
+}
+
+/** The text of the frames that a run shows; null if it has none. @param {Run} run */
+const framesOf = ({ element: { lab } }) => (lab && showsFrames(lab) ? lab.lastSeen().script : null);
+
+/** @param {Run} run @param {string} added @returns {Promise<string>} the warning, or empty */
+function addFrames({ element }, added) {
+  return element.addFrames(added).then(
+    () => '',
+    (error) => `The file cannot be shown. Line ${diagnosticOf(error)?.line}: ${messageOf(error)}`,
+  );
 }
 
 /**
  * Adds what is new to the frames that are shown, or else opens the text as a run.
  * @param {Page} page @param {string} text @param {string | null} known - the text of the run that the file had last
- * @returns {Promise<string>} the error, or empty
+ * @returns {Promise<string>} the warning, or empty
  */
 async function show(page, text, known) {
-  const { element } = page.runs.shown();
-  const { lab } = element;
-  if (known && lab && showsFrames(lab) && text.startsWith(known) && lab.lastSeen().script === known) {
-    return element.addFrames(text.slice(known.length)).then(
-      () => '',
-      (error) => `Line ${diagnosticOf(error)?.line}: ${messageOf(error)}`,
-    );
-  }
+  if (text === known) return '';
+  const run = page.runs.shown();
+  if (known && text.startsWith(known) && framesOf(run) === known) return addFrames(run, text.slice(known.length));
   const error = await errorIn(text);
   if (!error) replace(page, text);
-  return error ? error.where + error.message : '';
+  const refusal = isScript(text) ? 'The saved script cannot be run' : 'The file cannot be shown';
+  return error ? `${refusal}. ${error.where}${error.message}` : '';
+}
+
+/** The same for a linked run, which stays at its table. @param {Run} run @param {string} text @param {string | null} known */
+async function extendLinked(run, text, known) {
+  const { element } = run;
+  await element.ready.catch(() => {});
+  const frames = framesOf(run);
+  if (text === (frames ?? known)) return '';
+  if (frames === null || !text.startsWith(frames)) return OTHER_RUN;
+  const { frame } = element;
+  const warning = await addFrames(run, text.slice(frames.length));
+  if (element.lab && element.frame !== frame) await element.seek(frame);
+  return warning;
 }
 
 /** @param {string} src @returns {Promise<string | null>} null if there is no file, or no server any more */
@@ -83,7 +113,7 @@ async function read(src) {
   }
 }
 
-/** @param {import('./runs.js').Run} run */
+/** @param {Run} run */
 function isTheFiles(run) {
   return (run.scenario ?? OWN) === OWN && !run.isEdited && !run.lesson?.id && !isHome(run);
 }
@@ -95,6 +125,7 @@ function replace({ runs, navigation }, text) {
   const place = placeOf(last.element);
   const { element } = navigation.open(text, { scenario: OWN, isInPlace, isNext: true });
   element.autoplay = false;
+  element.dataset['file'] = readCoreQuery(location.href, 'src').core.split('/').pop();
   if (last.lesson) element.dataset['card'] = last.lesson.card;
   else returnTo(element, place);
   if (isInPlace) element.addEventListener('lab-ready', () => runs.discard(last.id), { once: true });

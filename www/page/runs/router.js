@@ -59,14 +59,17 @@ export async function startRouter(page) {
 async function openFirst(page, route) {
   const run = page.runs.shown();
   const { element } = run;
+  // Only a reload, Back and Forward arrive with a state.
+  const { screen, isLinked = true } = history.state ?? {};
   // Any run has the bare address until it first pauses.
-  const isHome = route.kind === 'home' && (location.hash !== '' || (history.state?.screen ?? 'home') === 'home');
+  const isHome = route.kind === 'home' && (location.hash !== '' || (screen ?? 'home') === 'home');
+  run.isLinked = route.kind === 'link' && isLinked;
   history.replaceState(entryOf(run), '');
   const parameter = new URLSearchParams(location.search).has('plugin') ? 'plugin' : 'core';
   const { core, refusal } = readCoreQuery(location.href, parameter);
   // Later runs are clones of this element.
   if (core) element.setAttribute(parameter, core);
-  page.drawers.begin(!isHome, refusal || readCoreQuery(location.href, 'src').refusal);
+  page.drawers.begin(!isHome || screen === 'home', refusal || readCoreQuery(location.href, 'src').refusal);
   if (isHome) return open(page, route);
   element.replaceChildren();
   const past = page.autosave.past();
@@ -88,7 +91,9 @@ async function open(page, route) {
     const ids = (await page.catalog.listing).map(({ id }) => id);
     return page.drawers.showError((await notFound('scenario', name, ids)).message);
   }
-  page.navigation.open(null, { isInPlace: true });
+  const run = page.navigation.open(null, { isInPlace: true });
+  run.isLinked = kind === 'link';
+  history.replaceState(entryOf(run), '');
   aim(page, route);
 }
 

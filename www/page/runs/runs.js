@@ -22,9 +22,10 @@ import { screenOf } from './screens.js';
 
 /**
  * `hasWork`: it is known to have the user's work. `given`: the number of actions with which it opened. `address`: the
- * URL fragment from when it was last shown. `cluster`: the home screen has started it.
+ * URL fragment from when it was last shown. `cluster`: the home screen has started it. `isLinked`: the user has opened
+ * a link to it, as opposed to reloading a page that had written its own.
  * @typedef {Omit<About, 'isPresented' | 'isStory' | 'guide'> & {id: number, element: ConsensusLab, hasWork: boolean, given: number | null,
- *   address: string, cluster?: import('../home/cluster.js').HomeCluster | null}} Run
+ *   address: string, isLinked: boolean, cluster?: import('../home/cluster.js').HomeCluster | null}} Run
  */
 
 /**
@@ -55,6 +56,7 @@ const NEW_RUN = {
   hasWork: false,
   given: null,
   address: '',
+  isLinked: false,
 };
 
 /** Each open run has its own workers, so beyond this number the oldest is closed, and remains only in the store. */

@@ -23,5 +23,5 @@ export function setScreen(run, screen) {
   else element.removeAttribute('data-address');
 }
 
-/** The state of a run's entry in the browser's history. @param {Pick<Run, 'id' | 'element'>} run */
-export const entryOf = (run) => ({ run: run.id, screen: screenOf(run) });
+/** The state of a run's entry in the browser's history. @param {Pick<Run, 'id' | 'element' | 'isLinked'>} run */
+export const entryOf = (run) => ({ run: run.id, screen: screenOf(run), isLinked: run.isLinked });
