@@ -124,8 +124,8 @@ fn parse_rest(rest: &str) -> Result<SavedRun, String> {
     let body = body.trim_end();
     let header: Vec<&str> = header.split_whitespace().collect();
     let (length, sum) = match header[..] {
-        ["1" | "2" | "3" | "5", length, sum] => (length.parse::<usize>().ok(), u32::from_str_radix(sum, 16).ok()),
-        [format, ..] if format.parse::<u32>().is_ok_and(|format| format > 5) => {
+        ["1" | "2" | "3" | "5" | "6", length, sum] => (length.parse::<usize>().ok(), u32::from_str_radix(sum, 16).ok()),
+        [format, ..] if format.parse::<u32>().is_ok_and(|format| format > 6) => {
             return Err(format!("it has format {format}, which needs a newer version of the lab"));
         }
         _ => (None, None),

@@ -142,9 +142,11 @@ fn a_file_opens_as_an_editor_saves_it_and_whatever_its_text() {
 #[test]
 fn a_run_with_its_authors_cards_plays() {
     let cards = json!({"tables": [null], "columns": [["term", true]], "computed": [], "preferred": []});
-    let text = changed("raft-branches", |run| run["cards"] = cards).replacen("run 2", "run 5", 1);
-    let (status, report) = report(&text);
-    assert_eq!((status, &report["saved"]["differs"]), (Some(0), &json!(false)));
+    let text = changed("raft-branches", |run| run["cards"] = cards);
+    for format in ["run 5", "run 6"] {
+        let (status, report) = report(&text.replacen("run 2", format, 1));
+        assert_eq!((status, &report["saved"]["differs"]), (Some(0), &json!(false)));
+    }
 }
 
 #[test]
@@ -153,7 +155,7 @@ fn a_damaged_file_is_refused_with_the_cause() {
     for (damaged, cause) in [
         (text[..text.len() - 9].to_owned(), "it is incomplete"),
         (text.replace("raft", "rift"), "its checksum does not match"),
-        (text.replacen("run 2", "run 6", 1), "needs a newer version"),
+        (text.replacen("run 2", "run 7", 1), "needs a newer version"),
         (text.replacen("run 2", "run two", 1), "its first line is damaged"),
         (changed("raft-fig-8", |run| run["frame"] = json!(-1)), "it is malformed"),
         (changed("raft-fig-8", |run| run["branches"][0]["frames"] = json!(100_001)), "the limit is 100000"),

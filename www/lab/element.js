@@ -16,7 +16,7 @@ import { EngineError, withTimeout } from './engine/engine-error.js';
 /** @typedef {import('./engine/messages.js').Lab} Lab */
 
 /** Attributes that select the script. Setting one overrides the `script` property. */
-const SOURCES = ['scenario', 'src'];
+const SOURCES = ['scenario', 'src', 'link'];
 
 /**
  * Reserves the lab's height before it loads. Not a .css file, because it must apply as soon as the element is defined:
@@ -319,7 +319,7 @@ export class ConsensusLab extends withProperties(Base) {
 
   /** Whether the attributes alone determine the run. Links, saved runs, lessons and custom cores are resolved later. */
   #isPlain() {
-    return this.hash !== 'own' && !this.#past && !this.#opener && !this.tour && !this.core && !this.plugin;
+    return this.hash !== 'own' && !(this.link || this.#past || this.#opener || this.tour || this.core || this.plugin);
   }
 
   /** The `pluginCode` property, or else the inline plug-in. */
@@ -543,11 +543,12 @@ export class ConsensusLab extends withProperties(Base) {
   }
 
   /**
-   * Adds one of a program's own frames, or several. An element that has no script or file starts with these.
+   * Adds one of a program's own frames, or several. An element that shows none, and has no other run, starts with these.
    * @param {object | object[] | string} frames - as objects or as JSON
    */
   addFrames(frames) {
-    if (!(this.#text() || this.src || this.scenario)) this.script = '[]';
+    const hasRun = this.#text() || this.src || this.scenario || this.link || this.lab?.setup.module === 'trace';
+    if (!hasRun) this.script = '[]';
     return this.#send({ do: 'add-frames', text: typeof frames === 'string' ? frames : `\n${JSON.stringify(frames)}` });
   }
 

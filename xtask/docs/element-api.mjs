@@ -55,7 +55,7 @@ export const METHODS = [
     takes: 'frames: object | object[] | string',
     gives: 'Promise<void>',
     words:
-      'Adds [frames](handbook/own-network.md#record-frames), as objects or as JSON, to those that it shows. An element without a script, `src` or `scenario` starts with them. They are drawn in the next animation frame. Rejects if one is invalid.',
+      'Adds [frames](handbook/own-network.md#record-frames), as objects or as JSON, to those that it shows. An element that shows none, and has no script, `src`, `link` or `scenario`, starts with them. They are drawn in the next animation frame. Rejects if one is invalid.',
   },
   {
     name: 'strike',

@@ -142,7 +142,9 @@ pub fn counted_steps(script: &str) -> Option<CountedSteps> {
     let lines = lines_of(script);
     let Origin { steps, start, has_steps: true, .. } = Origin::of(&lines) else { return None };
     let is_changed = lines.iter().any(|line| comment_of(&line.text) == Some(ORIGINAL));
-    let exact = steps.filter(|_| !is_changed);
+    // The link of a replay with edited code lacks the steps that were skipped.
+    let written = lines.iter().filter(|line| line.keyword == "at").count();
+    let exact = steps.filter(|steps| !is_changed && written >= steps.saturating_add(start.unwrap_or(0)));
     let end_ms = lines.iter().find(|line| line.keyword == "run")?.time_ms?;
     let is_counted = |line: &&ScriptLine| line.keyword == "at" && (exact.is_some() || !is_setup(line));
     let actions: Vec<&ScriptLine> = lines.iter().filter(is_counted).collect();

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { commandLine } from '../../../xtask/build/index.mjs';
 import { pressInFigure } from '../../support/browser/figure.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drawn, drop, press, textOf, textsOf, until } from '../../support/browser/lab.mjs';
+import { ask, drawn, drop, openExports, press, reload, textOf, textsOf, until } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 import { withServedScript } from '../../support/served.mjs';
 
@@ -59,6 +59,8 @@ eachBrowser.short('dropped frames open on their red card, and a link has the sam
   await poll(() => selected(other)).equal(LAST);
   const linked = await ask(other, (element) => element.cards());
   assert.deepEqual(linked.cards, cards);
+  await ask(other, (element) => element.addFrames({ text: 'Later' }));
+  await poll(() => ask(other, ({ status }) => status.frames)).equal(cards.length + 1);
 });
 
 eachBrowser.main('a page adds frames as they happen, and a reader who has gone back stays there', async ({ open }) => {
@@ -115,6 +117,69 @@ eachBrowser.main('serve follows frames that grow, are cut off for a while, or st
     await poll(() => selected(page)).equal('Again');
     await page.goto('about:blank');
   });
+});
+
+eachBrowser('a link to followed frames grows with their file, and outlasts another run in it', async ({ open }) => {
+  const lines = (count) => Array.from({ length: count }, (_, index) => line(index + 1)).join('');
+  const untilFrames = (page, count) => poll(() => ask(page, ({ status }) => status.frames)).equal(count);
+  await withServedScript(lines(2), async (url, save) => {
+    const [author, reader] = [await open(BLANK, LAPTOP), await open(BLANK, LAPTOP)];
+    await author.goto(url);
+    await untilFrames(author, 2);
+    save(`${lines(2)}{"nodes": {"a": {"new": 1}}}\n`);
+    await untilFrames(author, 3);
+    const [first, withColumn] = [await selected(author), await ask(author, (element) => element.toURL())];
+    await poll(() => author.url()).match(/#v/);
+    await reload(author);
+    await untilFrames(author, 3);
+    save(`${lines(2)}{"nodes": {"a": {"new": 1}}}\n${line(4)}`);
+    await untilFrames(author, 4);
+    await reader.goto(withColumn);
+    await untilFrames(reader, 4);
+    await poll(() => selected(reader)).equal(first);
+    await poll(() => textsOf(reader, '.title, .notice')).deepEqual(['story.txt']);
+
+    await reader.goto('about:blank');
+    save('{"text": "Again"}\n');
+    await poll(() => selected(author)).equal('Again');
+    const staysLinked = async (page) => {
+      await poll(() => page.$eval('#warning:not([hidden])', (part) => part.textContent)).match(/file has changed/);
+      await poll(() => selected(page)).equal(first);
+    };
+    await reader.goto(withColumn);
+    await staysLinked(reader);
+    await reload(reader);
+    await staysLinked(reader);
+    await author.goto(withColumn);
+    save('{"text": "Once more"}\n');
+    await staysLinked(author);
+    for (const page of [author, reader]) await page.goto('about:blank');
+  });
+});
+
+eachBrowser('frames that are too long for a link are exported and embedded without one', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`, LAPTOP);
+  await drop(page, line(1) + ' '.repeat(2_000_000) + line(2));
+  await poll(() => textsOf(page, '.moment h3')).deepEqual(['a starts', 'a sets N to 2']);
+  await page.evaluate(() => {
+    const keep = (text) => void Object.assign(window, { exported: text });
+    Object.defineProperty(navigator, 'clipboard', { value: { writeText: keep } });
+    URL.createObjectURL = (blob) => void blob.text().then(keep);
+    HTMLAnchorElement.prototype.click = () => {};
+  });
+  for (const [label, start] of [
+    ['Markdown', '**dropped'],
+    ['Slides (HTML)', '<!doctype'],
+  ]) {
+    await openExports(page);
+    await page.locator(`#share-menu button::-p-text("${label}")`).click();
+    await poll(() => page.evaluate(() => window.exported)).satisfies((text) =>
+      assert.ok(text?.startsWith(start) && text.includes('a sets N to 2') && !text.includes(PAGE), label),
+    );
+  }
+  await page.locator('#share-more').click();
+  await page.locator('#share-menu ::-p-text(Embed)').click();
+  await poll(() => page.$eval('.embed textarea[readonly]', ({ value }) => value.includes('"n":2'))).ok();
 });
 
 eachBrowser('the element takes frames as its src, and a built figure of them can be tried', async ({ open }) => {

@@ -44,8 +44,12 @@ function shownFrames(page, branch = 0) {
   return poll(() => ask(page, read, branch)).ok();
 }
 
-const storyFrames = (page) =>
-  page.$eval('.embed consensus-lab', ({ lab }) => lab.writtenTables().map(({ frame }) => frame));
+/** The frames of the script's tables. The snippet has them once the script is edited. */
+async function storyFrames(page) {
+  await write(page, `${await textIn(page, SCRIPT)}\n# Edited\n`);
+  await poll(() => textIn(page, SNIPPET)).match(/# Edited/);
+  return page.$eval('.embed consensus-lab', ({ lab }) => lab.writtenTables().map(({ frame }) => frame));
+}
 
 async function run(open, script) {
   const page = await open(`${PAGE}#raft/r-vote-once`, LAPTOP);

@@ -99,7 +99,7 @@ test('a link with a valid checksum but no run is rejected', async () => {
 });
 
 test('a newer link format is reported as such', async () => {
-  const reading = await readLink('#v6.abcdef');
+  const reading = await readLink('#v7.abcdef');
   assert.ok(reading && 'error' in reading);
   assert.match(reading.error, /newer/);
 });

@@ -81,6 +81,8 @@ test('the origin of a script is read from its mark, whatever its title and comme
   assert.deepEqual(finding, { summary: 'It is violated after 3 steps.', bounds: '' });
   assert.deepEqual([steps, title[0].property, commentLines], [{ count: 2, line: 7 }, null, 2]);
   assert.deepEqual(parseScript(`# In the original run:\n${marked}at 1s restart b`).steps, { count: 0, line: 8 });
+  const withSkippedStep = marked.replace('steps=2', 'steps=3');
+  assert.deepEqual(parseScript(withSkippedStep).steps, { count: 0, line: 7 });
   assert.equal(parseScript(`title Loss: nothing breaks\n${body}`).finding, null);
   assert.equal(parseScript(`title safe breaks\n${body}`).finding, null);
 });

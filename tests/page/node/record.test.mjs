@@ -71,14 +71,27 @@ test('the view, frame unit and deleted branches are optional', () => {
   assert.deepEqual(readRecord(textOf(extended)), { record: extended });
 });
 
-test('cards make it format 5, and wrong ones are refused', () => {
+test('cards make it format 5 or 6, and wrong ones are refused', () => {
   const tables = { frames: [2, 9], covered: 12, added: [{ frame: 4, since: 2 }], showsMain: false };
   const cards = { tables: [tables, null], columns: [['term', true]], computed: [], preferred: [], first: 1 };
   const text = textOf({ ...RECORD, cards });
   assert.match(text, /^consensus-lab run 5 /);
   assert.deepEqual(readRecord(text), { record: { ...RECORD, cards } });
   assert.match(diagnosticOf(text.replace('run 5', 'run 2')), /not a valid run/);
-  const wrongTables = [{ frames: [9, 2] }, { frames: [-1] }, { added: [{ frame: 1, since: 2 }] }, { covered: '1' }];
+  for (const more of [{ steps: [2, 3] }, { own: [{ frame: 9, since: 8, columns: ['term'], shared: [] }] }]) {
+    const record = { ...RECORD, cards: { ...cards, tables: [{ ...tables, ...more }] } };
+    assert.match(textOf(record), /^consensus-lab run 6 /);
+    assert.deepEqual(readRecord(textOf(record)), { record });
+  }
+  const wrongTables = [
+    { frames: [9, 2] },
+    { frames: [-1] },
+    { added: [{ frame: 1, since: 2 }] },
+    { covered: '1' },
+    { steps: [3, 2] },
+    { own: [{ frame: 2, since: 0, shared: 'term' }] },
+    { own: [{ frame: 2, since: 0, timeMs: -1 }] },
+  ];
   const wrong = [
     ...wrongTables.map((one) => ({ tables: [{ ...tables, ...one }] })),
     { tables: [7] },
@@ -115,7 +128,7 @@ test('a record with any one character changed is rejected', () => {
 });
 
 test('a newer record format is reported as such', () => {
-  for (const kind of [6, 10])
+  for (const kind of [7, 10])
     assert.match(
       diagnosticOf(textOf(RECORD).replace('run 2', `run ${kind}`)),
       /^it has format \d+, which needs a newer version/,

@@ -63,11 +63,14 @@ export function storedPlugin(setup, { hasSource }) {
   return { plugin: { name: setup.protocol.key, ...code, from: own.from } };
 }
 
+/** A source in a page's HTML has other line endings, and blanks around it. @param {string} js */
+const asInline = (js) => js.replace(/\r\n?/g, '\n').trim();
+
 /** Whether a link or a saved run was made with this plug-in. @param {StoredPlugin} stored @param {Plugin} [plugin] */
 export function isSameCode(stored, plugin) {
   if (!plugin) return false;
   const { js, sum } = sharedForm(plugin);
-  if (stored.js !== undefined) return withoutMappedFiles(stored.js) === js;
+  if (stored.js !== undefined) return js !== undefined && asInline(withoutMappedFiles(stored.js)) === asInline(js);
   return stored.crc32 === sum && Boolean(stored.isJs) === (js !== undefined);
 }
 

@@ -3,6 +3,7 @@
  * opens, with a notice that says from which frame on it differs.
  */
 
+import { isUntitledTrace } from '../engine/script-text.js';
 import { cardsToRestore } from './saved/kept-cards.js';
 import { FRAMES_MAX, replay } from './saved/journal.js';
 
@@ -23,6 +24,7 @@ export async function reopenLink(lab, link, signal, watcher) {
   const { differences } = await replay(lab, saved, signal, watcher);
   const isStopped = watcher?.isCancelled() ?? false;
   if (seen.branch !== '') lab.rename(0, seen.branch);
+  if (link.traceTitle && isUntitledTrace(lab.setup)) lab.setup.title = link.traceTitle;
   const status = lab.seek(frame);
   const notices = [...lab.warnings];
   if (!isStopped && columns === null) {

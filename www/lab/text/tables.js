@@ -56,7 +56,8 @@ export function escaped(text) {
  * @param {string} moment.table - as HTML
  * @param {string} moment.sentence
  * @param {string} moment.title
- * @param {string} moment.link - a URL that opens this frame in the lab
+ * @param {string} moment.link - a URL that opens this frame in the lab; empty if the run is too long for one
+ * @param {boolean} [moment.isLinked] - the element opens that link, in place of the scenario or the script
  * @param {string} moment.source - the address of the element's script
  * @param {string} moment.scenario - the scenario's id, or '' to embed `script` instead
  * @param {string} moment.script - the script of a run that is not a built-in scenario
@@ -65,19 +66,24 @@ export function escaped(text) {
  * @param {string} [moment.js] - the source of the run's plug-in
  * @param {Record<string, string>} [look] - further attributes of the element; an empty one is left out
  */
-export function toEmbed({ table, sentence, title, link, source, scenario, script, frame, tour, js }, look = {}) {
+export function toEmbed(
+  { table, sentence, title, link, isLinked, source, scenario, script, frame, tour, js },
+  look = {},
+) {
   const run = tour ? { tour } : { scenario, frame: look['frames'] ? '' : String(frame ?? '') };
-  const attributes = Object.entries({ ...run, controls: 'mini', ...look, 'lab-page': link.replace(/#.*$/, '') })
+  const links = { 'lab-page': link.replace(/#.*$/, ''), link: isLinked ? link.replace(/^[^#]*/, '') : '' };
+  const attributes = Object.entries({ ...run, controls: 'mini', ...look, ...links })
     .filter(([, value]) => value !== '')
     .map(([name, value]) => ` ${name}="${escaped(value)}"`);
+  const anchor = link && `<a href="${escaped(link)}">${escaped(title)}, in the lab</a>`;
   return [
     `<script type="module" src="${escaped(source)}"></script>`,
     `<consensus-lab${attributes.join('')}>`,
-    ...(scenario === '' && !tour ? [`  ${scriptElement(script.trim())}`] : []),
+    ...(scenario === '' && !tour && !isLinked ? [`  ${scriptElement(script.trim())}`] : []),
     ...(js ? [`  ${scriptElement(js.trim(), 'text/consensus-lab-plugin', 'lab-plugin')}`] : []),
     '  <figure>',
     `    ${table}`,
-    `    <figcaption>${escaped(sentence)} <a href="${escaped(link)}">${escaped(title)}, in the lab</a></figcaption>`,
+    `    <figcaption>${escaped(sentence)} ${anchor}</figcaption>`,
     '  </figure>',
     '</consensus-lab>',
     '',

@@ -75,6 +75,17 @@ export function chosenColumns(scene) {
   return always.flatMap(({ id, place }) => (place < 0 ? [] : id));
 }
 
+/**
+ * The link in an export or a snippet, which does not name the file that this page follows.
+ * @param {ConsensusLab} element @param {{source?: boolean}} [options]
+ * @returns {Promise<string>} empty if the run does not fit into a link
+ */
+export function exportedLink(element, options) {
+  const page = new URL(location.href);
+  if (page.searchParams.has('src')) page.searchParams.delete('src');
+  return element.toURL(page.href, options).catch(() => '');
+}
+
 /** What the element shows now. @param {ConsensusLab} element @returns {Promise<Scene>} */
 export async function sceneOf(element) {
   await element.ready;

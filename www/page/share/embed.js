@@ -2,7 +2,8 @@
  * The embed dialog: writes an HTML snippet for the shown run, and previews it. It never changes the shown run; moments
  * that are not recorded yet come from the preview's own lab.
  *
- * The cards are embedded as a story, whose script the user can reword here. Any other view is embedded at its steps.
+ * The cards are embedded as a link, which has the very tables of their author. They become a story once the user rewords
+ * its script here, or if they have no link. Any other view is embedded at its steps.
  */
 
 import { VIEWS } from '../../lab/element/layout.js';
@@ -11,6 +12,7 @@ import { diagnosticOf, messageOf } from '../../lab/run/open.js';
 import { ownPlugin, sharedSource, sourceWords } from '../../lab/run/plugin-code.js';
 import { readStops } from '../../lab/run/play/stops.js';
 import { toEmbed } from '../../lab/text/tables.js';
+import { exportedLink } from './cards.js';
 import { minorMarks, mostImportant } from './main-marks.js';
 import { createStoryField } from './story-field.js';
 import { h, setAttribute, setText } from '../../viewer/dom.js';
@@ -25,8 +27,10 @@ import { marksOf } from '../../lab/run/time/marks.js';
  * @property {string} tab - the shown view
  * @property {import('../../lab/element/cards/table-series.js').Series | undefined} series - its tables, if it has cards
  * @property {string[]} columns - the ids of those that all its cards have; empty if each has its own
- * @property {(lab: Offer['lab'], tables: import('../../lab/element/cards/request.js').Tables) =>
- *   Promise<import('../../viewer/cards/card.js').Card[]>} cardsIn - the author's cards, from a lab with the same run
+ * @property {{link: string, columns: string}} linked - the attributes that show its cards; without a link if they are
+ *   not in view, are those that the script writes, or do not fit into one
+ * @property {(lab: Offer['lab'] | null, tables: import('../../lab/element/cards/request.js').Tables) =>
+ *   Promise<import('../../viewer/cards/card.js').Card[]>} cardsIn - the author's cards, from the shown lab or one with the same run
  * @property {Omit<Embedded, keyof Figure | 'sentence'> & {isLesson: boolean}} run
  * @property {(lab: Offer['lab'], frame: number) => Promise<Figure>} figureOf
  * @property {(element: import('../../lab/element.js').ConsensusLab) => Promise<Offer['lab']>} recordAhead
@@ -203,45 +207,47 @@ function onEdit(parts, draw) {
  * @param {Offer} offer
  * @param {ReturnType<typeof fieldsOf>} fields
  */
-function createPreview({ lab, run, figureOf, cardsOf, recordAhead }, fields) {
+function createPreview({ lab, run, linked, figureOf, cardsOf, recordAhead }, fields) {
   const preview = previewOf(lab);
-  /** The script of the story that it has; '' for the run itself. @type {string | undefined} */
-  let shown;
-  const show = (/** @type {string} */ script) => {
-    if (script !== shown) Object.assign(preview, script ? { script } : { script: null, ...sourceOf(run) });
-    shown = script;
+  let shown = '';
+  /** @param {object} source - the properties that select its run */
+  const show = (source) => {
+    const key = JSON.stringify(source);
+    if (key !== shown) Object.assign(preview, { link: null, columns: null, scenario: null, script: null, ...source });
+    shown = key;
     preview.hidden = false;
   };
   async function showSteps() {
-    show('');
+    show(sourceOf(run));
     const isAhead = readStops(fields['Only these steps'].value).some((at) => at > lab.status().frames);
     const source = isAhead ? await recordAhead(preview) : lab;
     const { frame, frames } = stepsOf(fields, source.status());
     const figure = await figureOf(source, frame);
     setAttribute(preview, 'frames', frames || null);
     if (!run.isLesson) setAttribute(preview, 'frame', frame);
-    return { ...figure, frames, sentence: headlineAt(source, frame) };
+    return { ...figure, frames, columns: '', sentence: headlineAt(source, frame) };
   }
-  /** @param {string} script */
-  async function showStory(script) {
+  /** @param {string} script - that of a story; empty for the author's own cards */
+  async function showCards(script) {
     for (const name of ['frame', 'frames']) preview.removeAttribute(name);
-    show(script);
+    const isLinked = script === '';
+    show(isLinked ? linked : { script });
     // This opens it even if it is scrolled out of view.
     await preview.pause();
     const { title } = (await preview.ready).setup;
-    // A long recording does not fit into a link.
-    const link = await preview.toURL().catch(() => location.href.replace(/#.*$/, ''));
-    return { script, scenario: '', frames: '', title, sentence: '', link, table: await cardsOf(preview) };
+    const attributes = isLinked ? linked : { link: await exportedLink(preview), columns: '' };
+    const table = await cardsOf(preview);
+    return { ...attributes, isLinked, script, scenario: '', frames: '', title, sentence: '', table };
   }
-  return { preview, showSteps, showStory };
+  return { preview, showSteps, showCards };
 }
 
 /** @param {Offer} offer */
 export async function openEmbed(offer) {
-  const { lab, run, recordAhead, copy } = offer;
+  const { lab, run, linked, recordAhead, copy } = offer;
   const fields = fieldsOf(offer);
   const frames = fields['Only these steps'];
-  const { preview, showSteps, showStory } = createPreview(offer, fields);
+  const { preview, showSteps, showCards } = createPreview(offer, fields);
   const core = typeof lab.setup.core === 'string' ? lab.setup.core : '';
   const own = ownPlugin(lab.setup);
   // A wasm plug-in does not fit into a snippet, so its file goes next to the page.
@@ -259,32 +265,35 @@ export async function openEmbed(offer) {
     return preview;
   };
   const story = run.isLesson || showsTrace(lab) ? null : createStoryField(offer, untilPreviewed);
-  const chosenStory = () => (fields.View.value === 'over-time' ? story : null);
+  const hasCards = () => fields.View.value === 'over-time' && Boolean(story || linked.link);
+  const scriptOfCards = async () => {
+    const script = (await story?.read()) ?? '';
+    return linked.link && !story?.isReworded() ? '' : script;
+  };
   const drawNow = async () => {
     // The full lab sizes itself.
     fields.Height.disabled = fields.Controls.value === 'full';
     // With `frames`, the element opens at the first one.
     fields['Opens at'].disabled = frames.value.trim() !== '';
-    const chosen = chosenStory();
     for (const part of [fields['Opens at'].parentElement, frames.parentElement, suggest])
-      part?.toggleAttribute('hidden', chosen !== null);
-    story?.part.toggleAttribute('hidden', chosen === null);
+      part?.toggleAttribute('hidden', hasCards());
+    story?.part.toggleAttribute('hidden', !hasCards());
     const { style, ...look } = lookOf(fields);
     for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);
     preview.style.cssText = style;
     let message = '';
     try {
-      const { frames: steps, ...figure } = chosen ? await showStory(await chosen.read()) : await showSteps();
+      const { frames: steps, columns, ...figure } = await (hasCards() ? showCards(await scriptOfCards()) : showSteps());
       snippet.value = toEmbed(
         { ...run, js: sharedSource(own), ...figure },
-        { core, plugin, frames: steps, ...look, style },
+        { core, plugin, frames: steps, columns, ...look, style },
       );
     } catch (error) {
       const line = diagnosticOf(error)?.line;
       message = `${line ? `Line ${line}: ` : ''}${messageOf(error)}`;
     }
     setText(statusLine, message);
-    setAttribute(chosen?.field ?? frames, 'aria-invalid', message !== '');
+    setAttribute(story && hasCards() ? story.field : frames, 'aria-invalid', message !== '');
     take.disabled = message !== '';
   };
   let drawn = Promise.resolve();
@@ -301,8 +310,8 @@ export async function openEmbed(offer) {
       .then(drawNow)
       .catch((error) => setText(statusLine, messageOf(error)));
   });
-  // A story's snippet has the cards of the preview, which opens only in the document.
-  if (chosenStory()) draw();
+  // The snippet has the cards of the preview, which opens only in the document.
+  if (hasCards()) draw();
   else await drawNow();
   showDialog(
     run.isLesson ? 'Embed this lesson' : 'Embed this run',

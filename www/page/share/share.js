@@ -12,7 +12,7 @@ import { linkAt } from '../../lab/run/saved/link.js';
 import { sourceWords } from '../../lab/run/plugin-code.js';
 import { cellsOf } from '../../lab/text/tables.js';
 import { h } from '../../viewer/dom.js';
-import { chosenColumns, figureOfMoment, figureOfRun, sceneOf } from './cards.js';
+import { chosenColumns, exportedLink, figureOfMoment, figureOfRun, sceneOf } from './cards.js';
 import { openEmbed } from './embed.js';
 import { DIAGRAM, csvOf, jsonLinesOf, keyMomentsOf, mermaidOf, shiVizOf } from './export-run.js';
 import { slidesFile } from './slides.js';
@@ -89,14 +89,15 @@ async function figureOfTable(element) {
   return figureOfMoment(element, columnsOf(lab, [lab.frame()]));
 }
 
-/** The link in an exported figure. Its reader is meant to get the figure, and no source. @param {ConsensusLab} element */
-const plainLink = (element) => element.toURL(location.href, { source: false });
+/** The reader of an exported figure is meant to get the figure, and no source. @param {ConsensusLab} element */
+const plainLink = (element) => exportedLink(element, { source: false });
 
 /** @param {ConsensusLab} element @param {Choose} choose */
 async function markdown(element, choose) {
   const figure = await choose(element);
   const text = await render(({ cardsMarkdown }) => cardsMarkdown(figure));
-  return `${text}\n[Open this moment](${await plainLink(element)})\n`;
+  const link = await plainLink(element);
+  return link ? `${text}\n[Open this moment](${link})\n` : text;
 }
 
 /** @param {ConsensusLab} element @param {Choose} choose */
@@ -137,7 +138,7 @@ async function embed({ shown, scenario, lesson: ownLesson, copy }) {
   const lab = await element.ready;
   const lesson = ownLesson();
   const address = lesson?.id ? element.dataset['address'] : undefined;
-  const link = async () => (address ? new URL(address, location.href).href : element.toURL());
+  const link = async () => (address ? new URL(address, location.href).href : exportedLink(element));
   const source = new URL('../element.js', location.href).href;
   const script = lesson?.text || element.script;
   const run = {
@@ -155,13 +156,19 @@ async function embed({ shown, scenario, lesson: ownLesson, copy }) {
     return { frame: at, table, link: address ? await link() : await linkAt(await link(), { frame: at, fingerprint }) };
   };
   const scene = await sceneOf(element);
-  const { tab, series } = scene.shown;
+  const { tab, series, home, columnChoice, computed } = scene.shown;
+  const columns = chosenColumns(scene);
+  const isAsWritten = series?.tables.every(({ written }) => written) && columnChoice.size + computed.length === 0;
+  const needsLink = tab === 'over-time' && scene.layout.compare.hidden && !lesson && !isAsWritten;
   await openEmbed({
     lab,
     tab,
     series: (tab === 'over-time' && series) || undefined,
-    columns: chosenColumns(scene),
-    cardsIn: (own, tables) => cardsOf({ ...scene, lab: withJournal(own) }, tables, [...tables.tables.keys()]),
+    columns,
+    // Only the lab's page knows the columns of a home cluster.
+    linked: { link: needsLink ? await link() : '', columns: home ? columns.join() : '' },
+    cardsIn: (own, tables) =>
+      cardsOf(own ? { ...scene, lab: withJournal(own) } : scene, tables, [...tables.tables.keys()]),
     run,
     figureOf,
     cardsOf: (preview) => html(preview, figureOfRun),

@@ -35,7 +35,12 @@ export function createStoryField(offer, untilPreviewed) {
   const part = h(
     'div',
     { class: 'embed-story' },
-    h('label', {}, h('span', { text: 'The script. Reword its title and its “table” and “text” lines.' }), field),
+    h(
+      'label',
+      {},
+      h('span', { text: 'To embed a story in your own words, reword the “title”, “table” and “text” lines.' }),
+      field,
+    ),
     remarks,
     h(
       'p',
@@ -89,5 +94,5 @@ export function createStoryField(offer, untilPreviewed) {
     return script;
   }
 
-  return { part, field, read };
+  return { part, field, read, isReworded: () => field.value !== generated };
 }

@@ -16,10 +16,12 @@ import { marksOf } from '../../lab/run/time/marks.js';
 /** @typedef {import('../../lab/engine/messages.js').Lab} Lab */
 /** @typedef {import('../../lab/element/cards/table-series.js').Series} Series */
 /** @typedef {import('../../lab/element/cards/table-series.js').Table} Table */
+/** @typedef {import('../../viewer/cards/card.js').Card} Card */
 /** @typedef {Pick<import('./embed.js').Offer, 'lab' | 'series' | 'columns' | 'cardsIn'>} Source */
 /**
  * A table to write. Its `when` line is the first of `whens`.
- * @typedef {{frame: number, headline: string, text: string, columns: string[], shows: string[], whens: string[]}} Draft
+ * @typedef {{frame: number, headline: string, text: string, columns: string[], shows: string[], failed: string,
+ *   whens: string[]}} Draft
  */
 
 /** As many as a script can have. */
@@ -32,7 +34,7 @@ const FRAMES_MAX = 50_000;
 const NEAR_FRAMES_MAX = 5000;
 /** So are the remaining tables, once those trials have played so many steps. */
 const TRIED_FRAMES_MAX = 50_000;
-/** The number of an explanation's columns that its tables get, as in `render`. */
+/** A story shows all its columns even where they do not fit, so a failure's table gets at most this many. */
 const EXPLAINED_COLUMNS = 5;
 
 /**
@@ -93,12 +95,13 @@ export async function writeStory(source) {
 }
 
 /** @param {Draft} draft */
-function linesOf({ headline, whens, columns, shows, text }) {
+function linesOf({ headline, whens, columns, shows, failed, text }) {
   const values = [
     ['table', headline],
     ['when', whens[0] ?? ''],
     ['columns', columns.join(' ')],
     ...shows.map((show) => ['show', show]),
+    ['failed', failed],
     ['text', text],
   ];
   return values
@@ -119,21 +122,26 @@ async function draftTables({ lab, series, columns: shared, cardsIn }) {
     frame > (all[index - 1]?.frame ?? 0) && frame <= Math.min(status.frames, FRAMES_MAX);
   const chosen = mostImportant(lab, all.filter(isPossible));
   if (chosen.length === 0) throw new Error('Nothing has happened yet. Let the run go on first.');
-  const first = shared.length > 0 ? shared : (series?.explanation?.columns.slice(0, EXPLAINED_COLUMNS) ?? []);
-  const tables = chosen.map((table, index) => ({ ...table, since: chosen[index - 1]?.frame ?? 0 }));
+  const isWhole = chosen.length === series?.tables.length;
+  const tables = isWhole ? chosen : chosen.map((table, index) => ({ ...table, since: chosen[index - 1]?.frame ?? 0 }));
   const mainCount = chosen.filter((table) => all.indexOf(table) < (series?.mainCount ?? 0)).length;
-  const cards = await cardsIn(lab, { tables, mainCount, explanation: series?.explanation });
+  const cards = await cardsIn(series?.tables.length ? null : lab, { ...series, tables, mainCount });
+  let columnsAbove = '';
   const drafts = cards.map((card, index) => {
     const table = tables[index] ?? card;
     const { frame, headline, text, instead, health } = card;
-    const written = tables[index]?.written;
+    const columns = tables[index]?.written?.columns ?? (index < mainCount ? mainColumns(card, lab) : shared);
+    // A `columns` line holds for the following tables too.
+    const isRepeated = columns.join() === columnsAbove;
+    columnsAbove = columns.join();
+    const label = instead && card.badge?.kind === 'turn' ? `${card.badge.text}: ` : '';
     return {
       frame,
-      headline: headline || `Step ${frame}`,
+      headline: label + (headline || `Step ${frame}`),
       text: [text, instead, health && `${health.headline}. ${health.text}`].filter(Boolean).join(' '),
-      // A `columns` line holds for the following tables too.
-      columns: written?.columns ?? (index === 0 ? first : []),
+      columns: isRepeated ? [] : columns,
       shows: showLines(card),
+      failed: failedLine(card, lab),
       whens: frame > NEAR_FRAMES_MAX ? [`at frame ${frame}`] : whenLines(lab, table, lab.caption(table).columns),
     };
   });
@@ -147,7 +155,31 @@ async function draftTables({ lab, series, columns: shared, cardsIn }) {
   return { drafts, note: notes.filter(Boolean).join(' ') };
 }
 
-/** The arrows of a card, as the arguments of `show` lines. @param {import('../../viewer/cards/card.js').Card} card */
+/** The columns of a card that a script can name, from left to right. @param {Card} card @param {Lab} lab */
+function namedColumns({ shown, columns }, { setup }) {
+  const all = shown.map((column) => ({ ...column, id: columns[column.index]?.id }));
+  return all.flatMap(({ id, ...column }) =>
+    id && setup.columns.some((own) => own.id === id) ? { ...column, id } : [],
+  );
+}
+
+/** The ids of its most important ones. @param {Card} card @param {Lab} lab */
+function mainColumns(card, lab) {
+  const all = namedColumns(card, lab);
+  const main = all.toSorted((one, other) => one.rank - other.rank).slice(0, EXPLAINED_COLUMNS);
+  return all.filter((column) => main.includes(column)).map(({ id }) => id);
+}
+
+/** The red cells of a violation, as the arguments of a `failed` line. That can name one column. @param {Card} card @param {Lab} lab */
+function failedLine(card, lab) {
+  const lines = namedColumns(card, lab).flatMap(({ id, index }) => {
+    const names = card.rows.flatMap(({ name, cells }) => (cells[index]?.isFailed ? name : []));
+    return names.length > 0 ? `${id} ${names.join(' ')}` : [];
+  });
+  return card.badge?.kind === 'violation' && lines.length === 1 ? lines.join() : '';
+}
+
+/** The arrows of a card, as the arguments of `show` lines. @param {Card} card */
 function showLines({ messages, arrows }) {
   const drawn = arrows.flatMap(({ message }) => messages[message] ?? []);
   return [...new Set(drawn.map(({ kind, from, to }) => `${kind} ${from} -> ${to}`))];

@@ -26,7 +26,7 @@ async function start() {
   const root = /** @type {HTMLElement} */ (document.querySelector('main')).attachShadow({ mode: 'open' });
   root.adoptedStyleSheets = [await loadStyle(), own];
   root.append(slides.container);
-  slides.actions.append(h('a', { href: link, text: 'Open in the lab' }));
+  if (link) slides.actions.append(h('a', { href: link, text: 'Open in the lab' }));
   slides.connect({ keys: document, signal: new AbortController().signal });
   slides.setLarge(true);
   const follow = () => slides.go(placeOf(location.hash.slice(1)) ?? { part: 0, card: 0 });

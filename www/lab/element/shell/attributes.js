@@ -11,6 +11,7 @@
 export const ATTRIBUTES = /** @type {const} */ ({
   scenario: { changes: 'run' },
   src: { changes: 'run' },
+  link: { changes: 'run' },
   core: { changes: 'run' },
   plugin: { changes: 'run' },
   'link-code': { changes: 'run', property: 'linkCode', isFlag: true },
@@ -116,6 +117,11 @@ export const WORDS = {
       'With neither, the cluster runs freely.',
   },
   src: { values: 'string', words: 'The URL of a script, of frames or of a trace.' },
+  link: {
+    values: 'string',
+    words:
+      'A link as *Copy link* gives it. Unless the element has a script, `src` or `scenario`, it shows that run with the tables of the link’s author.',
+  },
   core: {
     values: 'string',
     words:
@@ -130,7 +136,8 @@ export const WORDS = {
   },
   'link-code': {
     values: 'boolean',
-    words: 'With `hash="own"`, also opens links that carry a plug-in. Such a run is marked “code from this link”.',
+    words:
+      'With `hash="own"` or `link`, also opens links that carry a plug-in. Such a run is marked “code from this link”.',
   },
   tour: {
     values: 'string',

@@ -17,7 +17,7 @@ import { tryItButton } from '../../../viewer/figure/try-it.js';
  */
 
 /** With any of these attributes, the element needs the lab. */
-const OF_LAB = 'src core tour transport engine real-time hash start-at autoplay speed columns keys'.split(' ');
+const OF_LAB = 'src link core tour transport engine real-time hash start-at autoplay speed columns keys'.split(' ');
 const BEYOND_FIGURES = [...OF_LAB, 'scenario', 'rules'];
 const BEYOND_STORIES = [...OF_LAB, 'frame', 'frames', 'seed', 'plugin', 'lab-page', 'nohotkeys'];
 

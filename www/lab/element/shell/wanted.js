@@ -2,6 +2,9 @@
 
 /** @typedef {import('../../run/open.js').Wanted} Wanted */
 
+/** As `isLink` of run/saved/link.js, which only an element with a link loads. */
+const LINK = /^#v\d*(\.|$)/;
+
 /**
  * @param {import('../../element.js').ConsensusLab} host
  * @param {Pick<Wanted, 'text' | 'plugin' | 'frame' | 'past'>} held - what only the element knows
@@ -10,8 +13,12 @@
  */
 export function wantedBy(host, held, isScriptSet) {
   const { engine, core, scenario, src, rules, startAt } = host;
-  if (!isScriptSet && !src && !scenario && !host.tour && hasLostScript(host, held.text))
+  const isNamed = isScriptSet || src || scenario || host.tour;
+  const link = isNamed || held.text !== null ? '' : host.link.trim().replace(/^[^#]*#/, '#');
+  if (link && !LINK.test(link)) throw new Error('The attribute “link” needs a link that “Copy link” gives, with “#v”.');
+  if (!isNamed && !link && hasLostScript(host, held.text))
     throw new Error('This figure’s script is missing. The site may have removed it from the page.');
+  const address = host.hash === 'own' && !isScriptSet ? location.hash : '';
   return {
     ...held,
     scenario,
@@ -25,7 +32,7 @@ export function wantedBy(host, held, isScriptSet) {
     isRealTime: host.realTime,
     rules,
     startAt,
-    fragment: host.hash === 'own' && !isScriptSet ? location.hash : '',
+    fragment: LINK.test(address) ? address : link,
     opener: host.opener,
   };
 }

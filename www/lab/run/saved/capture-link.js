@@ -4,11 +4,13 @@
  */
 
 import { lineOf, linesWithout } from '../../engine/script.js';
+import { isUntitledTrace } from '../../engine/script-text.js';
 import { withDescription } from '../../text/about.js';
 import { coveredColumns } from './journal.js';
 import { writeLink } from './link.js';
 import { changeComment, isChanged, isScriptsRun, marksOf } from '../time/marks.js';
 import { storedPlugin } from '../plugin-code.js';
+import { fixedTitle } from '../failure/fixed-title.js';
 import { isDecided } from '../failure/verdict.js';
 
 /** @typedef {import('./journal.js').JournalledLab} JournalledLab */
@@ -31,7 +33,11 @@ export async function captureLink(
   const status = lab.status();
   const { branch, frame, frames } = status;
   const marks = marksOf(lab);
-  const written = withDescription(branchScript(lab), lab.setup.parsed, !isScriptsRun(status, hasActions, marks));
+  // The reader does not get the failing branch, from which this title follows.
+  const title = fixedTitle(lab, { status, marks });
+  const plain = branchScript(lab);
+  const titled = title ? lab.editScript(plain, [{ do: 'line', keyword: 'title', argument: title }]) : plain;
+  const written = withDescription(titled, lab.setup.parsed, !isScriptsRun(status, hasActions, marks));
   const script =
     status.outcome.expectations.length > 0 && isChanged(lab, marks) ? written + changeComment(lab, marks) : written;
   const kept = {
@@ -46,6 +52,7 @@ export async function captureLink(
     isFree,
     seen: { frames, isEnded: isDecided(status.outcome), branch: status.branches[branch]?.name ?? '', tab },
     ...storedPlugin(lab.setup, content),
+    traceTitle: lab.setup.module === 'trace' && !isUntitledTrace(lab.setup) ? lab.setup.title : undefined,
     // A comparison's saved run has the cards of all branches.
     cards: cards && !comparison ? { ...cards, tables: [cards.tables[branch] ?? null] } : undefined,
   };

@@ -6,9 +6,15 @@
 import { isIndex, isListOf } from './field-checks.js';
 
 /**
+ * `columns` are the ids of those that the table is about, and `shared` those of the explanation that has chosen it.
+ * @typedef {{frame: number, since: number, timeMs?: number, columns?: string[], shared?: string[]}} OwnTable
+ */
+/**
  * The tables of one branch.
  * @typedef {object} KeptTables
  * @property {number[]} frames - ascending
+ * @property {OwnTable[]} [own] - those of these tables that their frames alone do not describe
+ * @property {number[]} [steps] - the frames of a failure's steps that still happen, if edited code does not fail
  * @property {number} covered - no other frame up to this one gets a table
  * @property {{frame: number, since: number}[]} added - those of steps that the author has asked for
  * @property {boolean} [showsMain] - whether a story's or a failure's own tables are shown, in place of these
@@ -38,11 +44,32 @@ export function isKeptCards(cards) {
   );
 }
 
+/** @param {any} frames */
+const isAscending = (frames) => isListOf(frames, (frame, at) => isIndex(frame) && (at === 0 || frame > frames[at - 1]));
+
+/** @param {any} span */
+const isSpan = (span) => isIndex(span?.frame) && isIndex(span.since) && span.since <= span.frame;
+
+/** @param {any} table */
+function isOwnTable({ timeMs = 0, columns = [], shared = [], ...span }) {
+  return isSpan(span) && isIndex(timeMs) && [columns, shared].every((ids) => isListOf(ids, isText));
+}
+
 /** @param {any} tables */
-function isKeptTables({ frames, covered, added, showsMain = false, hasTimes = false, failure = 0 }) {
+function isKeptTables({
+  frames,
+  own = [],
+  steps = [],
+  covered,
+  added,
+  showsMain = false,
+  hasTimes = false,
+  failure = 0,
+}) {
   return (
-    isListOf(frames, (frame, index) => isIndex(frame) && (index === 0 || frame > frames[index - 1])) &&
-    isListOf(added, (span) => isIndex(span?.frame) && isIndex(span.since) && span.since <= span.frame) &&
+    [frames, steps].every(isAscending) &&
+    isListOf(own, isOwnTable) &&
+    isListOf(added, isSpan) &&
     [covered, failure].every(isIndex) &&
     [showsMain, hasTimes].every((flag) => typeof flag === 'boolean')
   );

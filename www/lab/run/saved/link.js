@@ -23,6 +23,7 @@ import { isKeptCards } from './kept-cards.js';
  * @property {Seen} seen
  * @property {import('../plugin-code.js').StoredPlugin} [plugin]
  * @property {import('./kept-cards.js').KeptCards | undefined} [cards]
+ * @property {string | undefined} [traceTitle] - a trace's own text may have no title, and takes that of its file
  * @property {Comparison & {run: string}} [comparison] - `run` is a saved run, which has the other branch
  */
 /**
@@ -36,15 +37,16 @@ import { isKeptCards } from './kept-cards.js';
  */
 /** @typedef {{kept: Kept} | {error: string}} Reading */
 
-/** Format 3 adds `plugin`, format 4, which only links have, `comparison`, and format 5 `cards`. */
-export const [PLUGIN_FORMAT, COMPARISON_FORMAT, FORMAT] = [3, 4, 5];
+/** Format 3 adds `plugin`, format 4, which only links have, `comparison`, format 5 `cards`, and format 6 their details. */
+export const [PLUGIN_FORMAT, COMPARISON_FORMAT, CARDS_FORMAT, FORMAT] = [3, 4, 5, 6];
 
 /**
  * The oldest format that has all the fields, so that older versions read what they can.
- * @param {{plugin?: unknown, comparison?: unknown, cards?: unknown}} fields
+ * @param {Pick<Kept, 'plugin' | 'comparison' | 'cards' | 'traceTitle'>} fields
  */
-export function formatOf({ plugin, comparison, cards }) {
-  if (cards) return FORMAT;
+export function formatOf({ plugin, comparison, cards, traceTitle }) {
+  if (traceTitle || cards?.tables.some((tables) => tables?.own || tables?.steps)) return FORMAT;
+  if (cards) return CARDS_FORMAT;
   if (comparison) return COMPARISON_FORMAT;
   return plugin ? PLUGIN_FORMAT : 2;
 }
@@ -146,15 +148,14 @@ function fromFormat1([version, script, frame, , unit, isFree, seen]) {
  * @param {number} format
  * @returns {Reading}
  */
-function validated(
-  { version, script, settings, frame, columns, fingerprint, trail, unit, isFree, seen, plugin, comparison, cards },
-  format,
-) {
+function validated(fields, format) {
+  const { version, script, settings, frame, columns, fingerprint, trail, unit, isFree, seen } = fields;
+  const { plugin, comparison, cards, traceTitle } = fields;
   const isValid =
     hasValidPlugin(plugin, format) &&
     hasValidCards(cards, format) &&
     (format === COMPARISON_FORMAT ? isComparison(comparison) : comparison === undefined) &&
-    [version, script, fingerprint].every((text) => typeof text === 'string') &&
+    [version, script, fingerprint, traceTitle ?? ''].every((text) => typeof text === 'string') &&
     (settings === null || typeof settings === 'string') &&
     Number.isSafeInteger(frame) &&
     frame >= 0 &&
@@ -162,7 +163,12 @@ function validated(
     (trail === null || isTrail(trail));
   if (!isValid) return { error: 'This link does not point into a run.' };
   const view = { unit: unit === 'all' ? unit : 'key', isFree: isFree === true, seen: seenOf(seen, frame) };
-  const added = { ...(plugin && { plugin }), ...(comparison && { comparison }), ...(cards && { cards }) };
+  const added = {
+    ...(plugin && { plugin }),
+    ...(comparison && { comparison }),
+    ...(cards && { cards }),
+    ...(traceTitle && { traceTitle }),
+  };
   return { kept: { version, script, settings, frame, columns, fingerprint, trail, ...view, ...added } };
 }
 
@@ -176,7 +182,7 @@ function isComparison({ run, a, b, at, search }) {
 
 /** @param {unknown} cards @param {number} format */
 export function hasValidCards(cards, format) {
-  return format === FORMAT ? isKeptCards(cards) : cards === undefined;
+  return cards === undefined ? format !== CARDS_FORMAT : format >= CARDS_FORMAT && isKeptCards(cards);
 }
 
 /** Format 3 has a plug-in, and later formats may have one. @param {any} plugin @param {number} format */
