@@ -41,6 +41,11 @@ eachBrowser.main('going back and acting makes a branch, and both can be compared
   const found = await ask(page, (element) => element.compare(0, 1));
   assert.ok(found?.frame !== null && found !== null && found.frame > 0, JSON.stringify(found));
   await poll(() => textOf(page, '.compare')).match(/main/);
+  for (const place of [1, 2]) {
+    const time = await poll(() => textOf(page, `.contrasts li:nth-child(${place})[aria-current] i`)).match(/ s$/);
+    await poll(() => textsOf(page, '.compare .moment-head > b, .place .clock')).deepEqual([time, time, time]);
+    if (place === 1) await press(page, '.forward');
+  }
   // Selecting main's lane shows main unchanged.
   await press(page, '.lane .lane-name');
   await until(page, (element) => element.branch === 0);

@@ -24,10 +24,14 @@ async function openBranch(open) {
   return page;
 }
 
-eachBrowser('after a click on the main branch, an action goes to its present', async ({ open }) => {
+eachBrowser('after a click on the main branch, or End, an action goes to its present', async ({ open }) => {
   const page = await openBranch(open);
   await press(page, '.lane:not(.is-shown) .lane-name');
   await poll(() => branchOf(page)).deepEqual([0, 2]);
+  await until(page, ({ paused }) => !paused);
+  await press(page, '.strip-track .moment-head');
+  await until(page, ({ paused }) => paused);
+  await page.keyboard.press('End');
   const frames = await ask(page, ({ status }) => status.frames);
   await poll(() => ask(page, ({ status }) => status.frames)).satisfies((now) => assert.ok(now > frames));
   await page.click(await offered(page, 0));
@@ -58,6 +62,11 @@ eachBrowser('a double click injects one fault and nothing else, but sends two re
     'tx mint ann 1',
     'tx mint ann 2',
   ]);
+  await openTools(page);
+  await page.click('#lab >>> .panel-node .tool-row button', { count: 2, delay: 100 });
+  await page.click(await offered(page, 4));
+  const later = await poll(() => scriptOf(page)).match(/tx mint ann 3/);
+  assert.deepEqual(later.match(/\b(crash|restart)\b/g), ['crash']);
 });
 
 eachBrowser('Tab enters only one of the tables', async ({ open }) => {

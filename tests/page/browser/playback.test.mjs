@@ -82,7 +82,7 @@ eachBrowser.slow('heading, table, caption, cursor and clock show the same moment
       assert.ok(caption.startsWith(`${where} · ${clock} · `), all);
       assert.match(where.replaceAll(',', ''), new RegExp(`^step ${frame}( of|$)`), all);
       assert.ok(said.startsWith(`${where}, ${clock}: `) && sentence !== '', all);
-      assert.match(when, /^Since the previous (step|table, at )/, all);
+      assert.match(when, /^Since (the previous (step|table), at )?\d/, all);
       assert.ok(cursor > 0 && cursor <= 1, all);
     }
   }
@@ -102,8 +102,8 @@ eachBrowser.short('each key frame’s caption names the interval that it covers'
     await poll(() => textOf(page, '.story .sentence')).equal(`${headline}.`);
     if (steps === 1) continue;
     spans += 1;
-    await poll(() => textOf(page, '.story .caption .label')).equal(
-      `Since the previous table, at ${(sinceMs / 1000).toFixed(2)} s`,
+    await poll(() => textOf(page, '.story .caption .label')).match(
+      new RegExp(`^Since (the previous table, at )?${(sinceMs / 1000).toFixed(2)} s$`),
     );
   }
   assert.ok(spans > 0);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { contrastsOf, unshared } from '../../../www/lab/run/failure/comparison.js';
+import { contrastsOf, listed, unshared } from '../../../www/lab/run/failure/comparison.js';
 import { describeCuts } from '../../../www/lab/view/parts/cuts.js';
 import { openLab } from '../../support/core.mjs';
 
@@ -35,6 +35,29 @@ test('an event that both branches have a few milliseconds apart belongs to neith
   const own = events([10_041, 'C picks B'], [10_070, 'D picks B'], [10_080, 'D picks B'], [12_000, 'B leads']);
   const others = events([10_038, 'C picks B'], [10_072, 'D picks B'], [19_000, 'B leads']);
   assert.deepEqual(unshared(own, others), [own.slice(2), others.slice(2)]);
+});
+
+test('a comparison lists no event twice, and a link still finds its moment', async () => {
+  const script = 'protocol watercraft\nnodes A B C D\nnetwork latency=20ms jitter=30ms\nat 5s set x 1 at B\nrun 6s';
+  const lab = await openLab(script, { seed: '1' });
+  await lab.finish();
+  lab.seek(lab.frameAt(4000, 'all'));
+  await lab.act('spawn E through A');
+  await lab.act('network latency=90ms');
+  await lab.finish();
+  const all = contrastsOf(lab, [0, 1], (await lab.compare(0, 1)).conduct);
+  const writes = (moments) => moments.filter(({ sentences }) => /A sets x to 1/.test(sentences.join()));
+  assert.equal(writes(all).length, 2, 'both runs have it, at different times');
+  assert.deepEqual(writes(listed(all)), []);
+  assert.match(
+    listed(all)
+      .flatMap(({ sentences }) => sentences[1])
+      .join(),
+    /\bE\b/,
+  );
+  const place = all.indexOf(writes(all)[1]);
+  assert.deepEqual(writes(listed(all, place)), [{ ...all[place], place }]);
+  lab.dispose();
 });
 
 test('a comparison with too many key moments says where it is truncated', async () => {

@@ -93,3 +93,23 @@ test('a view model is a snapshot that does not change as the run continues', asy
   assert.notEqual(look().id, before.id);
   assert.equal(JSON.stringify(before), copy);
 });
+
+test('the frame of a table has that table’s caption, marks and time, and no other frame names a table', async () => {
+  const { lab, look } = await scene();
+  const [first, between, second] = lab.marks(0).slice(-3);
+  const tables = [
+    { frame: first.frame, since: 0, timeMs: first.timeMs + 1, headline: 'Mine', text: 'All mine.' },
+    { frame: second.frame, since: first.frame },
+  ];
+  const at = ({ frame }) => {
+    lab.seek(frame);
+    return look({ tables, isPlaying: false, isFollowing: false });
+  };
+  const own = at(first);
+  assert.deepEqual([own.caption.headline, own.caption.text, own.nowMs], ['Mine', 'All mine.', first.timeMs + 1]);
+  const { caption, frame, isSinceTable } = at(second);
+  const card = lab.card(tables[1]);
+  assert.deepEqual([caption.headline, caption.text, frame.since], [card.headline, card.text, first.frame]);
+  assert.deepEqual([isSinceTable, caption.sinceMs], [true, first.timeMs + 1]);
+  assert.equal(at(between).isSinceTable, false);
+});

@@ -35,7 +35,7 @@ export function createCommands(needs) {
     ...stepping({ lab, exclusive, shown, layout, playback, player, walk, menus, send }),
     ...playing({ shown, playback, player }),
     ...branching({ host, lab, exclusive, shown, actions }),
-    ...viewing({ lab, exclusive, shown, layout }),
+    ...viewing({ lab, exclusive, shown, layout, walk }),
     ...realTime({ host, signal, lab, exclusive, shown, playback, player, drawing, showError: needs.showError }),
     ...drawer({ root, lab, shown, layout, drawing }),
     ...offering({ lab, exclusive, shown, playback, player, actions }),
@@ -54,6 +54,8 @@ export function createCommands(needs) {
     }
     if (shown.slides && command.do === 'step' && command.unit !== 'all')
       return void (await shown.slides.move(command.by));
+    if (command.do === 'step' && shown.compared && !layout.compare.hidden)
+      return void (await handlers['compare-at']({ do: 'compare-at', at: shown.compared.index + command.by }));
     // A move to the nearest table that is still due would cancel this one.
     if (command.do.startsWith('seek')) shown.snapFrom = undefined;
     const status = lab.status();
@@ -105,7 +107,7 @@ function stepping({ lab, exclusive, shown, layout, playback, player, walk, menus
   /** The frame of the selected table, or else the shown one. */
   const selected = () => {
     const { frame } = lab.status();
-    const hasSelection = playback.isPlaying() || shown.series?.clockMs !== undefined;
+    const hasSelection = playback.isPlaying() || shown.series?.selected !== undefined;
     return (hasSelection ? tables().findLast((table) => table <= frame) : undefined) ?? frame;
   };
   /** Selects the live card. */
@@ -178,13 +180,17 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing,
     else if (!shown.isWide && part === layout.main) part.scrollIntoView({ block: 'start' });
   };
   return /** @satisfies {Partial<Handlers>} */ ({
-    seek: async ({ frame, branch, isEnd }) => {
+    seek: async ({ frame, branch, isEnd = frame === Number.MAX_SAFE_INTEGER && branch === undefined }) => {
       await walk.seek(frame, branch);
       // The end of a real-time cluster's branch has moved on since it was drawn.
-      if (isEnd && branch === 0 && lab.realTime?.isRunning) send({ do: 'real-time', what: 'present' });
+      const isPresent = isEnd && lab.status().branch === 0 && lab.realTime?.isRunning;
+      if (isPresent) await send({ do: 'real-time', what: 'present' });
     },
     'seek-time': ({ timeMs, frame, isFinal }) => {
       drawing.sliderMoved(!isFinal);
+      // The time line of the cards ends with the live card.
+      const isNow = isFinal && shown.series?.hasLiveCard && (frame ?? 0) > (shown.series.tables.at(-1)?.frame ?? 0);
+      if (isNow && lab.realTime?.isRunning) return send({ do: 'now' });
       return frame === undefined ? walk.seekTime(timeMs, isFinal) : walk.seek(frame);
     },
     'seek-time-of': ({ branch }) => walk.seekTime(lab.status().timeMs, true, branch),
@@ -307,8 +313,8 @@ function branching({ host, lab, exclusive, shown, actions }) {
   });
 }
 
-/** @param {Needs<'lab' | 'exclusive' | 'shown' | 'layout'>} needs */
-function viewing({ lab, exclusive, shown, layout }) {
+/** @param {Needs<'lab' | 'exclusive' | 'shown' | 'layout' | 'walk'>} needs */
+function viewing({ lab, exclusive, shown, layout, walk }) {
   const set = (/** @type {Partial<typeof shown>} */ changed) => Object.assign(shown, changed);
   return /** @satisfies {Partial<Handlers>} */ ({
     // Most single steps have no card.
@@ -318,6 +324,9 @@ function viewing({ lab, exclusive, shown, layout }) {
       layout.viewMenu.hidePopover();
       const loading = loadView(tab);
       if (loading) await loading;
+      // The run may have been paused, or have ended, some time after the selected table.
+      const { selected, isAtLiveCard } = shown.series ?? {};
+      if (selected && !isAtLiveCard && tab !== 'over-time') await walk.seek(selected.frame);
       set({ tab, isLogBrief: isBrief, logFrom: null });
     },
     // Every command is followed by a draw.

@@ -165,11 +165,13 @@ function drawStory(scene, violation) {
 
 /** The line above the caption, which says what it and the table's marks are compared with. @param {Scene} scene */
 function captionLabel(scene) {
-  const { caption, frame } = scene.model;
+  const { caption, frame, isSinceTable } = scene.model;
   if (caption.steps === 0) return frame.frame === 0 ? 'At the start' : 'At this step';
   if (caption.steps === frame.frame) return 'Since the start';
   if (isTimeless(scene)) return `Since step ${stepOf(frame.since, scene.model.start)}`;
-  return `Since the previous ${caption.steps === 1 ? 'step' : 'table'}, at ${clockOf(scene.lab)(caption.sinceMs)}`;
+  const when = clockOf(scene.lab)(caption.sinceMs);
+  if (isSinceTable) return `Since the previous table, at ${when}`;
+  return caption.steps === 1 ? `Since the previous step, at ${when}` : `Since ${when}`;
 }
 
 /**

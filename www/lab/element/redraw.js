@@ -8,7 +8,7 @@
 import { drawScene } from './draw.js';
 import { keepFocus } from './input/focus.js';
 import { noteFromEngine } from './view-state.js';
-import { hasTools, isPictured, isStill } from './scene.js';
+import { hasTools, isPictured, isStill, knownTables } from './scene.js';
 import { FOLLOW } from '../run/play/playback.js';
 import { createSkim } from '../run/time/skim.js';
 import { createThrottle } from '../run/play/throttle.js';
@@ -71,7 +71,7 @@ export function createDrawing(needs) {
     if (shown.tab !== 'over-time') root.host.removeAttribute('data-tall');
     if (!shown.isSpeedChosen) playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
     const isSkimmed = skim.arrive(lab.neighbour(0, 'all'));
-    const model = takeModel(lab, { ...viewStateOf({ shown, playback }), isSkimmed });
+    const model = takeModel(lab, { ...viewStateOf({ lab, shown, playback }), isSkimmed });
     const { length: nodes } = model.frame.rows;
     shown.isCrowd ||= nodes > NODES_MAX;
     shown.rowsMax = Math.max(shown.rowsMax, nodes);
@@ -127,11 +127,12 @@ export function createDrawing(needs) {
   };
 }
 
-/** @param {Needs<'shown' | 'playback'>} needs @returns {import('../run/view-model.js').ViewState} */
-function viewStateOf({ shown, playback }) {
+/** @param {Needs<'lab' | 'shown' | 'playback'>} needs @returns {import('../run/view-model.js').ViewState} */
+function viewStateOf({ lab, shown, playback }) {
   return {
     unit: shown.unit,
     stops: shown.stops,
+    tables: shown.unit === 'key' || shown.tab === 'over-time' ? knownTables({ lab, shown }) : [],
     isFollowing: shown.isFollowing,
     positionMs: playback.position(),
     ranMs: playback.ranMs(),

@@ -3,6 +3,7 @@
  */
 
 import { stepOf } from '../run/play/step-number.js';
+import { tableOfWritten } from '../run/time/tables.js';
 import { MARKS, clock, grouped } from '../text/format.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -24,6 +25,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {boolean | null} isExplained - whether its explanation is open; null until it first opens or is put away
  * @property {{branch: number, frame: number} | null} followed - the failure whose chain the user is following backwards
  * @property {import('./cards/table-series.js').Series | null} [series] - the tables of Over time, while it is shown
+ * @property {import('./cards/table-series.js').Series} [lastSeries] - those that it had last, which the other views follow
  * @property {Map<number, import('./cards/table-series.js').Seen>} seenTables - by branch
  * @property {import('../engine/shapes.js').WrittenTable[]} written - the script's own tables
  * @property {number | undefined} snapFrom - if the run is at this frame, Over time moves it to a table
@@ -51,6 +53,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {{branches: number[], frames: number[][], labels: string[]} | null} steps - the steps of the compared
  *   counterexample, each with its frame in both branches and its label in the first
  * @property {import('../run/saved/link.js').Comparison | null} comparison - the one that was last drawn
+ * @property {{index: number, count: number, timeMs: number} | null} compared - its shown moment, among those listed
  * @property {string[]} computed - the conditions of computed columns, which follow the others in `setup`
  * @property {string} columnError - the error for the last condition entered, or ''
  * @property {Set<number>} usedColumns - the columns that have had content
@@ -72,6 +75,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {boolean} hasPlayed
  * @property {Slides | null} slides - those that stand in front of the lab
  * @property {boolean} hasGoal - the reader is to reach a lesson's goal, by the actions of the tools alone
+ * @property {boolean} isIsolating - that goal is reached by isolating nodes
  * @property {() => void} [onGoalDraw] - lets that goal follow the run
  * @property {boolean} hasActions - the user has changed the run, or it came from a link that may contain changes
  * @property {boolean} isFree - the cluster runs without a scenario or expectations
@@ -252,6 +256,20 @@ export function sinceOf({ lab, model: { frame, sinceMs, start } }) {
 /** @param {Status} status @param {number} id */
 export function nameOf(status, id) {
   return status.branches.find((branch) => branch.id === id)?.name ?? '';
+}
+
+/**
+ * The tables of the shown branch, as far as the reader, or the author of a stored run, has had them in Over time.
+ * @param {Pick<Scene, 'lab' | 'shown'>} scene
+ * @returns {import('./cards/table-series.js').Table[]}
+ */
+export function knownTables({ lab, shown: { lastSeries, seenTables, written } }) {
+  const { branch } = lab.status();
+  if (lastSeries?.branch === branch) return lastSeries.tables;
+  const seen = seenTables.get(branch);
+  if (!seen) return [];
+  const isStory = branch === 0 && written.length > 0 && seen.showsMain !== false && lab.actions().length === 0;
+  return isStory ? written.map(tableOfWritten) : [...seen.usual, ...seen.added];
 }
 
 /** Whether an embed shows the tables that its script has written. @param {Scene} scene */

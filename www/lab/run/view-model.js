@@ -4,6 +4,7 @@
  */
 
 import { keysUpTo, marksOf } from './time/marks.js';
+import { ownTimeMs, tableOfWritten } from './time/tables.js';
 import { stopsOf } from './play/stops.js';
 import { isDecided } from './failure/verdict.js';
 
@@ -11,6 +12,11 @@ import { isDecided } from './failure/verdict.js';
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {import('../engine/messages.js').Mark} Mark */
 /** @typedef {import('../engine/messages.js').Status} Status */
+/**
+ * A table of Over time or of the slides. Without `text` it has the engine's caption.
+ * @typedef {{frame: number, since: number, timeMs?: number | undefined, headline?: string | undefined,
+ *   text?: string | undefined, written?: import('../engine/shapes.js').WrittenTable}} Table
+ */
 
 /**
  * @typedef {object} ViewModel
@@ -18,6 +24,8 @@ import { isDecided } from './failure/verdict.js';
  * @property {Mark[]} marks
  * @property {number} start - the frame after which steps are counted
  * @property {Frame} frame - the current frame; each cell's `was` is its value at `frame.since`
+ * @property {Table | undefined} table - the one at that frame, whose caption, marks and time are shown
+ * @property {boolean} isSinceTable - `frame.since` is the frame of the table before it
  * @property {Frame} narrated - the shown frame, or while the run plays the last key frame before it
  * @property {import('../engine/messages.js').Caption} caption - describes the steps from `frame.since` to `narrated`
  * @property {import('../engine/messages.js').PropertyResult[]} last - the status of the properties at the last frame of the
@@ -38,6 +46,7 @@ import { isDecided } from './failure/verdict.js';
  * @typedef {object} ViewState
  * @property {'key' | 'all'} unit
  * @property {import('./play/stops.js').Stop[]} [stops] - each of these frames is compared with the one before it
+ * @property {Table[]} [tables] - those of the branch
  * @property {boolean} isFollowing - the run plays or has just stopped; the last key frame's changes then stay marked
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so only the last step is named, and no change is
  *   marked
@@ -50,7 +59,7 @@ import { isDecided } from './failure/verdict.js';
  * @property {boolean} isUntouched - the user has not interacted yet, so no changes are highlighted
  */
 
-/** @typedef {Pick<ViewModel, 'frame' | 'narrated' | 'caption'>} Frames */
+/** @typedef {Pick<ViewModel, 'frame' | 'narrated' | 'caption'> & {tableMs?: number | undefined}} Frames */
 
 /**
  * @returns {(lab: Lab, view: ViewState) => ViewModel}
@@ -67,10 +76,17 @@ export function createViewModel() {
     const columns = `${lab.setup.columns.length}.${lab.setup.columns.at(-1)?.id}`;
     const { unit, isFollowing, isPlaying, isUntouched, isSkimmed } = view;
     const inputs = [unit, isFollowing, isPlaying, isUntouched, isSkimmed, status.outcome.frame, columns];
-    const signature = `${status.branch}.${status.frame}.${inputs.join()}`;
-    if (last?.signature !== signature)
-      last = { signature, frames: takeFrames(lab, view, { status, marks }, last?.frames) };
-    const { frame, narrated, caption } = last.frames;
+    const tables = tablesOf(view, status);
+    const table = tables.find(({ frame }) => frame === status.frame);
+    const previous = table && tables.find(({ frame }) => frame === table.since);
+    const signature = JSON.stringify([status.branch, status.frame, inputs, table, previous?.timeMs]);
+    if (last?.signature !== signature) {
+      const frames = table
+        ? framesOfTable(lab, table, previous, isUntouched)
+        : takeFrames(lab, view, { status, marks }, last?.frames);
+      last = { signature, frames };
+    }
+    const { frame, narrated, caption, tableMs = frame.timeMs } = last.frames;
     const at = `${status.branch}.${status.frames}`;
     if (frame.frame === status.frames) end = { at, properties: frame.properties };
     else if (end.at !== at) end = { at, properties: lab.frame({ frame: status.frames }).properties };
@@ -79,11 +95,13 @@ export function createViewModel() {
       marks,
       start: lab.startFrame(),
       frame,
+      table,
+      isSinceTable: previous !== undefined,
       narrated,
       last: end.properties,
       caption,
       sinceMs: frame.since < frame.frame - 1 ? caption.sinceMs : null,
-      nowMs: view.isFollowing || frame.frame === status.frames ? Math.max(view.positionMs, frame.timeMs) : frame.timeMs,
+      nowMs: view.isFollowing || frame.frame === status.frames ? Math.max(view.positionMs, tableMs) : tableMs,
       isToRun: lab.setup.endMs !== null && view.ranMs < lab.setup.endMs && !isDecided(status.outcome),
       isPlaying: view.isPlaying,
       isLive: view.isLive,
@@ -95,8 +113,27 @@ export function createViewModel() {
   };
 }
 
+/** Those of the slides, or else of a run that stands still. @param {ViewState} view @param {Status} status @returns {Table[]} */
+function tablesOf({ stops = [], tables = [], isPlaying, isSkimmed }, status) {
+  const written = stopsOf({ stops }, status).flatMap(({ table }) => (table ? tableOfWritten(table) : []));
+  if (written.length > 0) return written;
+  return isPlaying || isSkimmed ? [] : tables;
+}
+
+/** @param {Lab} lab @param {Table} table @param {Table | undefined} previous @param {boolean} isUntouched @returns {Frames} */
+function framesOfTable(lab, table, previous, isUntouched) {
+  const { headline, text } = table.written ?? table;
+  // A line of an explanation has only a text.
+  const words = headline ? { headline, text: text ?? '' } : { headline: text?.replace(/\.$/, '') ?? '', text: '' };
+  const generated = lab.caption({ since: table.since, frame: table.frame });
+  const sinceMs = ownTimeMs(lab, previous) ?? generated.sinceMs;
+  const caption = { ...generated, sinceMs, ...(text !== undefined && { ...words, events: [] }) };
+  const frame = lab.frame({ since: isUntouched ? table.frame : table.since });
+  return { frame, narrated: frame, caption, tableMs: ownTimeMs(lab, table) };
+}
+
 /**
- * The shown frame is compared with the previous table: the previous stop, key frame or step.
+ * A frame without a table is compared with the previous stop, key frame or step.
  * @param {Lab} lab
  * @param {ViewState} view
  * @param {{status: Status, marks: Mark[]}} run
@@ -113,11 +150,6 @@ function takeFrames(lab, { unit, isFollowing, isPlaying, isUntouched, isSkimmed,
     return { frame, narrated: frame, caption };
   };
   const stop = stopsOf({ stops }, run.status).findIndex(({ frame }) => frame === shown);
-  const table = stops[stop]?.table;
-  if (table) {
-    const frames = compared(table.since);
-    return { ...frames, caption: { ...frames.caption, headline: table.headline, text: table.text } };
-  }
   if (stop > 0) return compared(stops[stop - 1]?.frame ?? 0);
   if (isSkimmed) {
     const frame = lab.frame({ since: shown });

@@ -13,11 +13,7 @@ export function renderOffers(host, offers, send) {
     host,
     offers,
     (_, index) => index,
-    () => {
-      const element = h('button', { type: 'button', class: 'button' });
-      element.addEventListener('click', ignoreSecondClick);
-      return element;
-    },
+    () => h('button', { type: 'button', class: 'button' }),
     (element, { title, needs, isMain, isRequest }, index) => {
       element.toggleAttribute('data-repeats', isRequest);
       onPress(element, send, { do: 'offer', index });
@@ -30,10 +26,4 @@ export function renderOffers(host, offers, send) {
       setAttribute(element, 'title', needs || false);
     },
   );
-}
-
-/** A fault changes what its button does, so a double click would crash two nodes, or heal the partition. @param {MouseEvent} event */
-function ignoreSecondClick(event) {
-  const element = /** @type {Element} */ (event.currentTarget);
-  if (event.detail > 1 && !element.hasAttribute('data-repeats')) event.stopImmediatePropagation();
 }

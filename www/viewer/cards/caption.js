@@ -39,19 +39,19 @@ export function renderCaption(host, { caption, names, since = '', isTitled = fal
           text && ' ',
         ];
     host.lastElementChild?.replaceChildren(...first, ...prose(text, names));
-    if (events.length > 0) host.lastElementChild?.append(eventsButton(events, names));
+    if (events.length > 0) host.lastElementChild?.append(eventsButton(events, names, since));
   });
 }
 
-/** Its words are in the style sheet, so that they are no part of the caption's text. @param {string[]} events @param {readonly string[]} names */
-function eventsButton(events, names) {
+/** Its words are in the style sheet, so that they are no part of the caption's text. @param {string[]} events @param {readonly string[]} names @param {string} since */
+function eventsButton(events, names, since) {
   const label = { 'aria-label': 'All events' };
   const opener = h('button', { ...label, type: 'button', class: 'link all-events', 'aria-haspopup': 'dialog' });
   opener.addEventListener('click', () => {
     const list = h(
       'div',
       { ...label, class: 'menu event-list', popover: 'auto', role: 'dialog', tabindex: 0, autofocus: true },
-      menuHead(() => list.hidePopover(), 'Since the previous table'),
+      menuHead(() => list.hidePopover(), since || 'Since the previous table'),
       h('ol', {}, ...events.map((event) => h('li', {}, ...prose(event, names)))),
     );
     list.addEventListener('toggle', () => list.matches(':popover-open') || list.remove());

@@ -3,9 +3,10 @@
  * create.
  */
 
-import { nameOf } from '../scene.js';
+import { knownTables, nameOf } from '../scene.js';
 import { stepOf } from '../../run/play/step-number.js';
 import { replayWith as replay } from '../../run/saved/replay.js';
+import { ownTimeMs } from '../../run/time/tables.js';
 import { clock } from '../../text/format.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
@@ -40,11 +41,18 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
   /**
    * Runs one script line at the current frame.
    * @param {string} line
-   * @param {number} [timeMs] - later than the frame's time if playback was paused between two frames
+   * @param {number} [timeMs]
    */
-  async function act(line, timeMs = Math.floor(playback.position())) {
+  async function act(line, timeMs = shownTimeMs()) {
     await branching({ line }, 'You changed the past', () => lab.act(line, { timeMs }));
     emitRules(line);
+  }
+
+  /** It is later than the frame's if playback was paused between two frames, or if the frame's table has a time of its own. */
+  function shownTimeMs() {
+    const { frame } = lab.status();
+    const table = knownTables({ lab, shown }).find((one) => one.frame === frame);
+    return Math.floor(Math.max(playback.position(), ownTimeMs(lab, table) ?? 0));
   }
 
   /** @param {string} line */
@@ -57,7 +65,7 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
    * @param {Change} change
    * @param {string} why - the reason shown to the user if a branch is created
    * @param {() => Promise<Status>} task
-   * @param {number | null} [atMs] - the fork time, if it is not the current time
+   * @param {number | null} [atMs] - the fork time, if it is not that of the action
    */
   async function branching(change, why, task, atMs = null) {
     await exclusive(async () => {
@@ -69,8 +77,9 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
       Object.assign(shown, { logFrom: null });
       shown.notice = null;
       if (after.branch === before.branch) return;
-      after = lab.rename(after.branch, branchName(change, clock(atMs ?? before.timeMs), lab));
-      forks.set(after.branch, atMs ?? before.timeMs);
+      const forkMs = atMs ?? after.timeMs;
+      after = lab.rename(after.branch, branchName(change, clock(forkMs), lab));
+      forks.set(after.branch, forkMs);
       const [made, left] = [nameOf(after, after.branch), nameOf(after, before.branch)];
       shown.branched = {
         words: `${why}, so this is a new branch, “${made}”. “${left}” is unchanged.`,

@@ -8,7 +8,7 @@ import { chooseTables, isUnrecorded } from './table-series.js';
 import { cardsTimeline } from '../playback/timeline.js';
 import { nameOf } from '../scene.js';
 import { recordStops } from '../../run/play/stops.js';
-import { appended } from '../../run/time/tables.js';
+import { appended, tableOfWritten } from '../../run/time/tables.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('./request.js').Tables} Tables */
@@ -94,10 +94,7 @@ async function unseenTables({ lab, shown: { written, hasActions }, model: { stat
     return { tables: appended([], lab.newTables({ isEnded: true }).frames), mainCount: 0 };
   const frames = written.map(({ frame }) => frame);
   const { length } = await recordStops(lab, frames, new AbortController().signal);
-  const tables = written
-    .slice(0, length)
-    .map((table) => ({ frame: table.frame, since: table.since, timeMs: table.timeMs ?? undefined, written: table }));
-  return { tables, mainCount: 0 };
+  return { tables: written.slice(0, length).map(tableOfWritten), mainCount: 0 };
 }
 
 /**

@@ -7,7 +7,6 @@ import { noteUsedColumns } from '../table/columns.js';
 import { loadedSteps } from '../failure/failures.js';
 import { cardEm, isAction } from './home.js';
 import { drawLiveCard } from './live-card.js';
-import { violationAt } from '../failure/violation.js';
 import { isInteractive, showsFrames, showsTrace } from '../scene.js';
 import { isUnrecorded } from './table-series.js';
 import { stopsOf } from '../../run/play/stops.js';
@@ -58,7 +57,7 @@ export function drawOverTime(scene) {
   // The last table stands for the end of the run, where nothing has changed since.
   const isAtEnd = status.frame === status.frames && !isAuthored && !isRealTime && !series.steps;
   const isAtTable = table?.frame === status.frame || isAtEnd;
-  if (table && isAtTable && !isPlaying) series.clockMs = timeOf(scene, table);
+  if (table && isAtTable && !isPlaying) series.selected = table;
   if (!isPending) {
     const isDue = shown.snapFrom === status.frame && !isAtTable && !isPlaying;
     const nearest = table ?? tables[0];
@@ -117,13 +116,6 @@ function stripData(scene, series, current) {
       scene.redraw();
     },
   };
-}
-
-/** A deadline may expire long after the last step. @param {Scene} scene @param {import('./table-series.js').Table} table */
-function timeOf(scene, table) {
-  const frame = scene.lab.frame({ frame: table.frame });
-  const violation = frame.mark === 'failure' ? violationAt(scene, frame) : null;
-  return table.timeMs ?? (violation?.frame === frame.frame ? violation.summary?.timeMs : undefined) ?? frame.timeMs;
 }
 
 /** How a strip shows these tables. @param {Scene} scene @param {Tables} series @returns {import('../../../viewer/index.js').Deck['strip']} */

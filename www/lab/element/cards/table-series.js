@@ -9,9 +9,9 @@
 import { explainedOn, failureAt } from '../failure/failures.js';
 import { initialSwitches } from '../failure/remedy.js';
 import { isDecided } from '../../run/failure/verdict.js';
-import { isChanged, mainFailureOf } from '../../run/time/marks.js';
+import { eachAction, isChanged, mainFailureOf } from '../../run/time/marks.js';
 import { stopsOf } from '../../run/play/stops.js';
-import { appended } from '../../run/time/tables.js';
+import { appended, tableOfWritten } from '../../run/time/tables.js';
 import { firstActionOf } from '../../run/time/written-tables.js';
 import { hasSteps } from '../../text/chain.js';
 
@@ -36,7 +36,7 @@ import { hasSteps } from '../../text/chain.js';
  * @property {boolean} [isAtLiveCard] - no earlier table is selected
  * @property {boolean} [canGoOn] - Forward leads beyond the last table
  * @property {number} [offset] - the index of the first table that the strip has
- * @property {number} [clockMs] - the time of the selected table, while the run is paused there
+ * @property {Table} [selected] - the table at which the run is paused
  */
 /**
  * What the reader has been shown of a branch.
@@ -117,12 +117,11 @@ function storyOf(scene, seen) {
   const { lab, shown, model } = scene;
   if (shown.written.length === 0 || model.status.branch !== 0) return null;
   const acted = shown.hasActions ? firstActionOf(lab, model.marks) : Infinity;
+  // An action that was taken in another view may precede the time that the author names.
+  const actedMs = eachAction(model.marks).find(({ frame }) => frame === acted)?.timeMs ?? Infinity;
   const own = shown.written
     .filter(({ frame }) => frame < acted && frame <= model.status.frames)
-    .map((written) => {
-      const { frame, since, timeMs, headline } = written;
-      return { frame, since, timeMs: timeMs ?? undefined, label: headline, written };
-    });
+    .map((written) => tableOfWritten((written.timeMs ?? 0) > actedMs ? { ...written, timeMs: actedMs } : written));
   if (own.length === 0) return null;
   const hasMain = shown.controls === 'full';
   seen.showsMain ??= true;

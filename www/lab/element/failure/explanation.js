@@ -32,6 +32,7 @@ export function chooseFailure(scene, violation) {
   if (shown.followed?.branch !== branch || frame > shown.followed.frame || model.isPlaying) shown.followed = null;
   const isOverTime = shown.tab === 'over-time';
   shown.series = isOverTime ? chooseTables(scene) : null;
+  if (shown.series) shown.lastSeries = shown.series;
   // It explains its failure itself.
   if (isEmbeddedStory(scene)) return undefined;
   const failure = shown.series

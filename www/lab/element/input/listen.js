@@ -28,10 +28,22 @@ const HAS_OWN_KEYS = 'consensus-lab,dialog,:popover-open,[type=radio]';
 /** Keys sent by presentation remotes, used when frames are shown as slides. @type {Record<string, string>} */
 const CLICKER = { PageUp: 'ArrowLeft', PageDown: 'ArrowRight' };
 
+/** Buttons that are pressed several times in a row on purpose: those that move through something, or send a request. */
+const REPEATED = '.walk, .pager, [data-repeats], :is(.compare-bar, .find, .panel-requests) *';
+
+/** A press changes what its button does, so a double click would crash a node and restart it. @param {Event} event */
+function ignoreSecondClick(event) {
+  const button = /** @type {Element} */ (event.target).closest('button');
+  if (/** @type {MouseEvent} */ (event).detail < 2 || !button || button.matches(REPEATED)) return;
+  event.preventDefault();
+  event.stopPropagation();
+}
+
 /** @param {Needs<'host' | 'root' | 'signal' | 'shown' | 'layout' | 'playback' | 'drawing' | 'send'>} needs */
 export function listen({ host, root, signal, shown, layout, playback, drawing, send }) {
   const onOwnKey = (/** @type {Event} */ event) => onKey({ shown, send }, /** @type {KeyboardEvent} */ (event));
   root.addEventListener('keydown', onOwnKey, { signal });
+  root.addEventListener('click', ignoreSecondClick, { capture: true, signal });
   keepKeys(root, signal);
   layout.toolBody.addEventListener('toggle', () => drawing.request(), { capture: true, signal });
   followBackdrop(host, layout.body, signal);

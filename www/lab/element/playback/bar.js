@@ -4,7 +4,7 @@
 
 import { VIEWS } from '../layout.js';
 import { frameOf, isInteractive, isOffered, isStill, isTimeless } from '../scene.js';
-import { comparedSteps, drawTimeline } from './timeline.js';
+import { drawTimeline } from './timeline.js';
 import { FOLLOW } from '../../run/play/playback.js';
 import { stepOf } from '../../run/play/step-number.js';
 import { stopsOf } from '../../run/play/stops.js';
@@ -26,9 +26,10 @@ export function drawBar(scene) {
   if (!hasPlayer) return;
   const stops = stopsOf(shown, status);
   const isStrip = Boolean(series && !series.steps && layout.compare.hidden);
+  const compared = layout.compare.hidden ? null : shown.compared;
   const lastStep = series?.steps && series.tables.at(-1)?.frame;
   // Each card has its own time.
-  const [time, place] = isStrip ? ['', ''] : clockWords(scene, stops);
+  const [time, place] = isStrip ? ['', ''] : compared ? comparedWords(shown, compared) : clockWords(scene, stops);
   // Workers cannot wait, so the home screen's cluster goes on in the simulator.
   const isStopped = shown.home && lab.realTime?.presentMs(status) !== undefined;
   renderPlayer(
@@ -37,6 +38,7 @@ export function drawBar(scene) {
       isPlaying: model.isPlaying,
       isAtStart: isStrip ? strip.isAtStart : status.frame <= ((series?.steps ? series.tables : stops)[0]?.frame ?? 0),
       isAtEnd: isStrip ? strip.isAtEnd && !series?.canGoOn : status.frame >= (lastStep ?? Infinity),
+      ...(compared && { isAtStart: compared.index === 0, isAtEnd: compared.index === compared.count - 1 }),
       isStrip,
       hasNow: isStrip && Boolean(series?.hasLiveCard),
       isAtNow: Boolean(series?.isAtLiveCard),
@@ -54,21 +56,24 @@ export function drawBar(scene) {
   drawTimeline(scene, stops);
 }
 
+/** The clock of a comparison. @param {Scene['shown']} shown @param {NonNullable<Scene['shown']['compared']>} moment */
+function comparedWords({ steps }, { index, count, timeMs }) {
+  const place = steps ? [`Step ${index + 1}`, `of ${count}`] : [clock(timeMs), `moment ${index + 1} of ${count}`];
+  return /** @type {[string, string]} */ (place);
+}
+
 /** The two lines of the clock. @param {Scene} scene @param {import('../../run/play/stops.js').Stop[]} stops */
 function clockWords(scene, stops) {
-  const { lab, shown, model } = scene;
+  const { lab, model } = scene;
   const { status, start } = model;
   const slide = stops.findIndex(({ frame }) => frame === status.frame) + 1;
-  const steps = comparedSteps(scene);
   const planned = (status.branch === 0 && lab.setup.parsed.steps?.count) || 0;
-  const [step, total] = steps
-    ? [new Set(steps.filter((frame) => frame <= status.frame)).size, new Set(steps).size]
-    : [stepOf(status.frame, start), Math.max(planned, stepOf(status.frames, start))];
+  const [step, total] = [stepOf(status.frame, start), Math.max(planned, stepOf(status.frames, start))];
   const isCounted = start > 0 && status.timeMs <= (lab.setup.endMs ?? 0);
   const [time, place] =
-    steps || isCounted || isTimeless(scene)
+    isCounted || isTimeless(scene)
       ? [`Step ${grouped(step)}`, `of ${grouped(total)}`]
-      : [clock(shown.series?.clockMs ?? model.nowMs), frameOf(scene)];
+      : [clock(model.nowMs), frameOf(scene)];
   return /** @type {const} */ ([time, slide > 0 ? `slide ${slide} of ${stops.length}` : place]);
 }
 

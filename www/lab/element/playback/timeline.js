@@ -84,7 +84,7 @@ function placeOutages({ marks, nowMs }, outages, scale, numbered) {
 }
 
 /** The frames of a counterexample's steps in the shown branch, while it is being compared. @param {Scene} scene */
-export function comparedSteps({ layout, shown: { steps }, model }) {
+function comparedSteps({ layout, shown: { steps }, model }) {
   const side = steps?.branches.indexOf(model.status.branch) ?? -1;
   return steps && side >= 0 && !layout.compare.hidden ? steps.frames.map((frames) => frames[side] ?? 0) : null;
 }

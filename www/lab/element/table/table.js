@@ -83,6 +83,7 @@ function largeCard(scene) {
   sampleColumns(scene);
   noteUsedColumns(scene);
   const written = stopsOf(shown, model.frame).findLast((stop) => stop.frame <= frame)?.table;
+  const own = model.table?.written;
   // Beside the table, the picture is not updated during fast scrubbing.
   const isPictured = shown.tab === 'picture' || (isSplit(shown) && !shown.isSkimmed);
   /** @type {import('../../engine/messages.js').CardRequest} */
@@ -94,6 +95,7 @@ function largeCard(scene) {
     omitsPicture: !isPictured || rows.length > NODES_MAX,
     isPlaying: model.isPlaying && model.speed !== Infinity,
     reads: loadedPanes()?.readsAt(lab, branch, frame),
+    ...(own?.failed && { replacesMarks: true, reads: [{ id: own.failed[0], violators: own.failed[1] }] }),
     columns: { ...columnRequest(scene, written), shared: loadedPanes()?.explainedColumns(scene) },
   };
   const key = JSON.stringify(request);

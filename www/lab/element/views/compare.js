@@ -6,7 +6,7 @@ import { columnRequest } from '../table/columns.js';
 import { keepFocus } from '../input/focus.js';
 import { nameOf } from '../scene.js';
 import { violatedAt } from '../failure/violation.js';
-import { contrastsOf, firstVisible, inEach, stepsOf } from '../../run/failure/comparison.js';
+import { contrastsOf, firstVisible, inEach, listed, stepsOf } from '../../run/failure/comparison.js';
 import { clock } from '../../text/format.js';
 import { renderCompare, splitStep } from '../../view/failure/compare.js';
 import { show } from '../../../viewer/dom.js';
@@ -19,7 +19,7 @@ import { NODES_MAX } from '../../../viewer/picture/cluster.js';
  * @typedef {object} Compared
  * @property {number[]} branches
  * @property {import('../../engine/messages.js').Difference} found
- * @property {import('../../run/failure/comparison.js').Contrast[]} moments
+ * @property {ReturnType<typeof listed>} moments
  * @property {boolean} isStepwise
  * @property {import('../../view/failure/compare.js').Side['violation'][]} violations
  * @property {import('../../view/failure/compare.js').Search | undefined} search
@@ -44,8 +44,9 @@ export function createComparison({ root, signal, lab, exclusive, shown, layout, 
     if (side < 0) return show(layout.compare, false);
     if (compared.moments[compared.at]?.frames[side] === frame) return;
     const at = compared.moments.findLastIndex(({ frames }) => (frames[side] ?? 0) <= frame);
-    if (Math.max(0, at) !== compared.at)
-      void exclusive(() => draw(view, Object.assign(compared, { at: Math.max(0, at) })));
+    if (Math.max(0, at) === compared.at) return;
+    compared.at = Math.max(0, at);
+    void exclusive(() => draw(view, compared)).then(() => send({ do: 'redraw' }));
   }
   root.host.addEventListener('lab-framechange', follow, { signal });
 
@@ -57,7 +58,10 @@ export function createComparison({ root, signal, lab, exclusive, shown, layout, 
     compared.at = at;
     const frame = moment.frames[compared.branches.indexOf(lab.status().branch)];
     if (frame !== undefined) await walk.seek(frame);
-    await exclusive(() => draw(view, compared));
+    await exclusive(() => {
+      show(layout.compare, true);
+      draw(view, compared);
+    });
   }
 
   return {
@@ -66,18 +70,21 @@ export function createComparison({ root, signal, lab, exclusive, shown, layout, 
      * @param {number} a
      * @param {number} b
      * @param {Compared['search']} search
-     * @param {number} [wanted] - the index of the moment to show
+     * @param {number} [wanted] - the place of the moment to show
      */
     async compare(a, b, search, wanted) {
       playback.pause();
-      await exclusive(async () => {
+      // It must not follow the player until that has reached the moment.
+      show(layout.compare, false);
+      const at = await exclusive(async () => {
         const branches = [a, b];
         const found = await lab.compare(a, b);
         const steps = stepsOf(lab, branches, found.conduct);
-        const moments = steps ?? contrastsOf(lab, branches, found.conduct);
+        const moments = listed(steps ?? contrastsOf(lab, branches, found.conduct), wanted);
         const differs = steps?.findIndex(({ frames }) => frames[0] === found.conduct?.[0]) ?? 0;
         const first = steps && differs >= 0 ? firstVisible(lab, branches, steps, differs) : differs;
-        const at = wanted !== undefined && moments[wanted] ? wanted : Math.max(0, first);
+        const linked = moments.findIndex(({ place }) => place === wanted);
+        const at = linked >= 0 ? linked : Math.max(0, first);
         const violations = inEach(lab, branches, (_, { frames }) => {
           const all = violatedAt(lab.setup, lab.frame({ frame: frames }));
           const first = all.find(({ frame }) => frame === all.at(-1)?.frame);
@@ -86,9 +93,9 @@ export function createComparison({ root, signal, lab, exclusive, shown, layout, 
         const labels = moments.map(({ sentences }) => splitStep(sentences[0]?.[0] ?? '')[0]);
         shown.steps = steps && { branches, frames: steps.map(({ frames }) => frames), labels };
         current = { branches, found, moments, isStepwise: steps !== null, violations, first, at, search };
-        show(layout.compare, true);
-        draw(view, current);
+        return at;
       });
+      await goTo(at);
     },
     goTo,
   };
@@ -98,7 +105,9 @@ export function createComparison({ root, signal, lab, exclusive, shown, layout, 
 function draw({ root, lab, shown, layout, send }, compared) {
   const { branches, moments, at, violations, isStepwise } = compared;
   const { setup } = lab;
-  shown.comparison = { a: branches[0] ?? 0, b: branches[1] ?? 0, at, search: compared.search };
+  const { place = 0, timeMs = 0 } = moments[at] ?? {};
+  shown.comparison = { a: branches[0] ?? 0, b: branches[1] ?? 0, at: place, search: compared.search };
+  shown.compared = { index: at, count: moments.length, timeMs };
   const failing = isStepwise ? moments.findIndex(({ frames }) => frames[0] === violations[0]?.frame) : -1;
   const frames = inEach(lab, branches, (side) => lab.frame({ frame: moments[at]?.frames[side] ?? 0 }));
   const [one] = /** @type {[Frame, Frame]} */ (frames);
@@ -111,7 +120,7 @@ function draw({ root, lab, shown, layout, send }, compared) {
     // Both sides of a counterexample's step receive the same message, and differ in what they send.
     const messageIds = isStepwise ? sentAt(lab, frame.frame, since) : [];
     const request = { ...words, since, frame: frame.frame, isExplained: isStepwise, omitsPicture, columns, messageIds };
-    const card = lab.card({ ...request, counterpart: frames[1 - side] });
+    const card = lab.card({ ...request, timeMs, counterpart: frames[1 - side] });
     // Both tables have the same columns.
     const named = card.shown.flatMap(({ index, rank }) => (rank === 0 && card.columns[index]?.id) || []);
     const ahead = { since: frame.frame, omitsPicture: true, columns: { ...columns, turnedOn: named } };

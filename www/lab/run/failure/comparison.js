@@ -9,7 +9,7 @@ import { keysUpTo, marksOf } from '../time/marks.js';
 /**
  * A pair of frames, one per branch, and the events unique to each. `unlistedFromMs` is set on the last pair if there
  * were too many key moments to examine from that time on. `isShifted` says that the other branch has each of
- * these events too, a little earlier or later.
+ * these events too, a little earlier or later, so the pair is no difference.
  * @typedef {{timeMs: number, frames: number[], sentences: string[][], unlistedFromMs?: number, isShifted?: boolean}} Contrast
  */
 
@@ -86,25 +86,48 @@ export function contrastsOf(lab, branches, conduct) {
       byTime.get(timeMs)?.[side]?.push(sentence);
     }
   }
-  const unique = unshared(own, others).flat();
   const times = [...byTime]
     .map(([timeMs, both]) => ({
       timeMs,
       sentences: both.map((own, side) => own.filter((words) => !both[1 - side]?.includes(words))),
-      // Such a moment stays in the list, because links store an index into that.
-      isShifted: !unique.some((event) => event.timeMs === timeMs),
       ...(timeMs >= unknownMs ? { unlistedFromMs: unknownMs } : {}),
     }))
     .filter(({ timeMs, sentences }) => timeMs === endMs || sentences.flat().length > 0)
     .sort((one, other) => one.timeMs - other.timeMs);
   const frames = inEach(lab, branches, () => times.map(({ timeMs }) => lab.frameAt(timeMs, 'all')));
   const later = times.map((moment, at) => ({ ...moment, frames: frames.map((own) => own[at] ?? 0) }));
-  if (firstMs === Infinity) return later;
+  const unique = unshared(sides[0]?.keys ?? [], sides[1]?.keys ?? []);
+  if (firstMs === Infinity) return later.map((moment) => withoutShifted(moment, unique));
   const all = [
     divergence,
     ...later.filter((one) => one.frames.some((frame, side) => frame > (divergence.frames[side] ?? 0))),
   ];
-  return all.slice(firstVisible(lab, branches, all, 0));
+  const visible = all.slice(firstVisible(lab, branches, all, 0));
+  return visible.map((moment) => (moment === divergence ? moment : withoutShifted(moment, unique)));
+}
+
+/**
+ * A moment with only the events that are unique to a branch. If it has none, it is marked and not removed, because links
+ * store an index into all moments.
+ * @param {Contrast} moment
+ * @param {{timeMs: number, sentence: string}[][]} unique - of each branch
+ * @returns {Contrast}
+ */
+function withoutShifted(moment, unique) {
+  const sentences = moment.sentences.map((own, side) =>
+    own.filter((words) => unique[side]?.some((it) => it.timeMs === moment.timeMs && it.sentence === words)),
+  );
+  const isShifted = sentences.flat().length === 0;
+  return { ...moment, isShifted, sentences: isShifted ? moment.sentences : sentences };
+}
+
+/**
+ * The moments to list, each with its `place` among all: the differences, the first and the last, and one that a link names.
+ * @param {Contrast[]} all @param {number} [wanted]
+ */
+export function listed(all, wanted) {
+  const isKept = (/** @type {number} */ place) => [0, all.length - 1, wanted].includes(place);
+  return all.flatMap((moment, place) => (moment.isShifted && !isKept(place) ? [] : { ...moment, place }));
 }
 
 /**

@@ -2,7 +2,29 @@
  * Lists of the tables of Over time. A list only grows at its end, so that no table moves while it is being read.
  */
 
+import { marksOf } from './marks.js';
+
+/** @typedef {import('../../engine/shapes.js').WrittenTable} WrittenTable */
 /** @typedef {{frame: number, since: number}} Span - a table shows `frame`, compared with `since` */
+
+/** @param {WrittenTable} written */
+export function tableOfWritten(written) {
+  const { frame, since, timeMs, headline } = written;
+  return { frame, since, timeMs: timeMs ?? undefined, label: headline, written };
+}
+
+/**
+ * The time that heads a table, if that may be later than its step: an author names it, or a deadline expires then.
+ * @param {import('../../engine/messages.js').Lab} lab
+ * @param {{frame: number, timeMs?: number | null | undefined} | undefined} table - of the shown branch
+ */
+export function ownTimeMs(lab, table) {
+  if (!table) return undefined;
+  if (typeof table.timeMs === 'number') return table.timeMs;
+  const isFailure = marksOf(lab).some(({ kind, frame }) => kind === 'failure' && frame === table.frame);
+  const summary = isFailure ? lab.failure(table.frame) : null;
+  return summary?.frame === table.frame ? summary.timeMs : undefined;
+}
 
 /**
  * Adds a table for each of the frames that lie after the last table.

@@ -47,7 +47,7 @@ export function createPlayerParts(send) {
  * @param {Send} send
  */
 export function renderPlayer({ back, now, forward, play, place, when, where, view, pace }, data, send) {
-  const noun = data.isStrip || data.unit === 'key' ? 'table' : 'step';
+  const noun = data.isStrip ? 'table' : data.unit === 'key' ? 'notable step' : 'step';
   const command = data.isStrip ? 'scroll' : 'step';
   onPress(back, send, { do: command, by: -1 });
   onPress(forward, send, { do: command, by: 1 });
