@@ -93,6 +93,16 @@ macro_rules! export_core {
             lesson.map(|lesson| shown(&lesson)).map_err(|error| script_error($registry, text, &error))
         }
 
+        /// Refuses a lesson whose run with this index contradicts a claim, an answer or the solution of a goal.
+        #[wasm_bindgen(js_name = checkLessonRun, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn check_lesson_run(text: &str, index: f64, seed: f64) -> Result<(), JsValue> {
+            if const { !$reads_scripts } {
+                return Err(only_traces());
+            }
+            lab::check_lesson_run($registry, &composed(text), position(index), whole(seed))
+                .map_err(|error| script_error($registry, text, &error))
+        }
+
         /// An action as data. It is not validated.
         #[wasm_bindgen(js_name = parseAction, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn parse_action(line: &str) -> JsValue {

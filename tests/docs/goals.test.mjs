@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { challengeLesson, foundLesson } from '../../www/lab/run/lessons/found-goal.js';
-import { attemptAt, starsFor } from '../../www/lab/run/lessons/goal.js';
+import { attemptAt, panelFor, starsFor } from '../../www/lab/run/lessons/goal.js';
 import { runTo } from '../../www/lab/run/saved/journal.js';
 import { rulesOff } from '../../www/lab/text/enabled-rules.js';
 import { doneWords, foundWords, hintsOf } from '../../www/lab/text/goals.js';
@@ -156,6 +156,12 @@ test('the final message claims no more than the checker has proved', () => {
 test('a goal from the checker names its means in plain words', () => {
   const { text } = foundWords({ allowed: { force: 2, crash: 1, write: 1 } }, 'Election safety', []);
   assert.match(text, /Allowed: 2 timeouts, 1 crash, 1\s×\s“write” and any deliveries\.$/);
+});
+
+test('a goal opens the tool that has the actions of its solution', () => {
+  const wanted = ['raft/4-stop-raft', 'watercraft/2-make-d-forget-e', 'watercraft/1-two-hosts', 'raft/1-two-leaders'];
+  const panels = wanted.map((id) => panelFor(tasks.find((task) => task.id === id).goal, parser));
+  assert.deepEqual(panels, ['node', 'node', 'links', 'choices']);
 });
 
 test('each goal has two hints', () => {

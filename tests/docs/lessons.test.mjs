@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { lessonNamed } from '../../www/lab/element/lesson/lesson.js';
+import { checkLesson } from '../../www/lab/engine/lab.js';
 import { lessonsByRule } from '../../www/lab/run/lessons/by-rule.js';
 import { durationsOf } from '../../www/viewer/slides/motion.js';
 import { allLessons, lessonText } from '../../xtask/build/lessons.mjs';
@@ -175,4 +176,22 @@ test('an element finds each lesson with or without its protocol, and suggests on
     for (const name of [lesson.id, lesson.id.replace(/^.*\//, '')])
       assert.equal(await lessonNamed(lessons, name), lesson);
   await assert.rejects(lessonNamed(lessons, '1-frist-steps'), /Did you mean “1-first-steps”/);
+});
+
+test('the page refuses a lesson whose claim, answer or solution is false, and names the line', async () => {
+  await checkLesson(EXAMPLE);
+  const swapped = EXAMPLE.replace(/^(right|wrong)/gm, (word) => (word === 'right' ? 'wrong' : 'right'));
+  for (const [text, line, message] of [
+    [swapped, 'right      Michel', /^The right answer “Michel” is false/],
+    [
+      EXAMPLE.replace('never role', 'earlier role'),
+      'earlier role',
+      /^The claim “earlier role Aïcha is leader” is false/,
+    ],
+    [EXAMPLE.replace('solution   at 10s crash follower', ''), 'goal ', /^The solution does not meet this goal/],
+  ]) {
+    const { detail } = await checkLesson(text).then(assert.fail, (error) => error);
+    assert.match(detail.message, message);
+    assert.ok(text.split('\n')[detail.line - 1].includes(line), `${detail.line}`);
+  }
 });

@@ -1,13 +1,25 @@
 //! Checks what the tables of a lesson claim: their `claim` lines, their answers, and that a goal's solution reaches it.
 //!
 //! A claim is a search query that has to be true at its table. With `earlier`, `never`, `later` or `end` before it, it is
-//! about the steps up to the table, those after it, or the last one. The protocols' wasm modules do not contain this.
+//! about the steps up to the table, those after it, or the last one.
 
 use super::query::{Query, RELATIONS};
 use super::written::written_tables;
 use crate::erased::Erased;
-use crate::scenario::lesson::{Answer, Goal, LessonRun, Prompt};
+use crate::registry::Registry;
+use crate::scenario::lesson::{Answer, Goal, LessonRun, Prompt, read_lesson};
 use crate::scenario::{Diagnostic, Edit, Run, Scenario, edit_script, measure_fully, nearest_word, read_with};
+
+/// Checks the run with this index, counted through all parts of a lesson. `seed` is used if its script has none.
+///
+/// # Errors
+/// The first of its [`false_claims`], or what is wrong with the lesson or the run's script.
+pub fn check_lesson_run(registry: &Registry, lesson: &str, index: usize, seed: u64) -> Result<(), Diagnostic> {
+    let lesson = read_lesson(lesson)?;
+    let run = lesson.parts.iter().flatten().nth(index).ok_or_else(|| Diagnostic::plain("There is no such run."))?;
+    let scenario = read_with(registry, &run.script, None)?;
+    false_claims(run, &scenario, scenario.seed.unwrap_or(seed))?.into_iter().next().map_or(Ok(()), Err)
+}
 
 /// The false claims of a run, and the answers that it contradicts. `scenario` is what its script parses to.
 ///
@@ -71,7 +83,7 @@ fn is_true(answer: &Answer, run: &LessonRun, scenario: &Scenario, seed: u64, fra
 /// A goal has to be met with its solution, and not without.
 fn check_goal(goal: &Goal, run: &LessonRun, scenario: &Scenario, seed: u64, frame: usize) -> Result<(), Diagnostic> {
     let is_met = |scenario: &Scenario| -> Result<bool, Diagnostic> {
-        let steps = steps_of(&goal.condition, scenario, seed)?;
+        let steps = steps_of(&goal.condition, scenario, seed, usize::MAX)?;
         let after = steps.get(frame.saturating_sub(usize::from(goal.for_ms > 0.0))..).unwrap_or_default();
         let mut since_ms = None;
         Ok(after.iter().enumerate().any(|(index, step)| {
@@ -126,7 +138,8 @@ fn holds(claim: &str, scenario: &Scenario, seed: u64, frame: usize) -> Result<bo
         Some((time @ ("earlier" | "never" | "later" | "end"), query)) => (time, query),
         _ => ("", claim),
     };
-    let steps = steps_of(query, scenario, seed)?;
+    let last = if matches!(time, "later" | "end") { usize::MAX } else { frame };
+    let steps = steps_of(query, scenario, seed, last)?;
     let (before, after) = steps.split_at(frame.min(steps.len()));
     let has_hit = |steps: &[Step]| steps.iter().any(|step| step.is_hit);
     Ok(match time {
@@ -145,13 +158,13 @@ struct Step {
     is_hit: bool,
 }
 
-/// Plays the script, and evaluates a query at each frame from the first.
-fn steps_of(query: &str, scenario: &Scenario, seed: u64) -> Result<Vec<Step>, Diagnostic> {
+/// Plays the script, and evaluates a query at each frame from the first up to `last`.
+fn steps_of(query: &str, scenario: &Scenario, seed: u64, last: usize) -> Result<Vec<Step>, Diagnostic> {
     check_columns(query, scenario)?;
     let mut run = Run::<Erased>::new(scenario, seed)?;
     let mut query = Query::read(scenario, run.timeline(), query)?;
     let mut steps = Vec::new();
-    while run.advance_skipping()? {
+    while steps.len() < last && run.advance_skipping()? {
         let here = run.here();
         let key = run.timeline().branch().keys().last().filter(|key| key.frame == here.position().frame);
         let is_hit = query.see(here, key);

@@ -59,7 +59,7 @@ pub use crate::scenario::{Completion, Diagnostic, complete_with};
 pub use caption::Caption;
 pub use caption::Highlight;
 pub use caption::statement as caption_statement;
-pub use claims::false_claims;
+pub use claims::{check_lesson_run, false_claims};
 pub use health::{Health, Remedy};
 pub use job::{Difference, Found, Job};
 pub use key_frames::MarkLabel;

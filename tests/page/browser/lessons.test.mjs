@@ -104,8 +104,18 @@ eachBrowser('a reader continues where they have left off, and a finished lesson 
   const page = await open(LESSON_ONE);
   await untilCards(page, 1);
   const [first, second] = lessons;
-  await go(page, `#${first.id}/${cardsOf(first).at(-1)}`);
-  await poll(async () => (await slidesOf(page))?.prompt[0]).equal('In short');
+  const toEnd = async () => {
+    await go(page, `#${first.id}/${cardsOf(first).at(-1)}`);
+    await poll(async () => (await slidesOf(page))?.prompt[0]).equal('In short');
+  };
+  await toEnd();
+  const stored = await page.evaluate(() => JSON.parse(localStorage.getItem('consensus-lab.lessons')));
+  assert.equal(stored[first.id].isDone, false, 'its questions have no answers');
+  stored[first.id].answers = Object.fromEntries(cardsOf(first).map((card) => [card, 'Yes']));
+  await page.evaluate((all) => localStorage.setItem('consensus-lab.lessons', JSON.stringify(all)), stored);
+  await go(page, `#${first.id}`);
+  await untilCards(page, 1);
+  await toEnd();
   await answer(page, 'Next lesson');
   await untilCards(page, 1, `#${second.id}`);
   await page.keyboard.press('ArrowRight');
@@ -265,8 +275,11 @@ eachBrowser('a teacher’s lesson shows its messages moving, and says at once th
   await poll(() => score(page)).equal('Goal · 0 actions · par 2');
   await ask(page, (element) => element.act('crash leader'));
   await poll(() => score(page)).equal('Goal · 1 action · par 2');
+  const times = () => ask(page, async (element) => (await element.cards()).cards.map(({ when }) => when));
+  await poll(async () => (await times()).slice(0, 2)).deepEqual(['10.00 s', '10.00 s']);
   await ask(page, (element) => element.act('crash follower'));
   await poll(() => score(page)).equal('Solved ★★★');
+  await poll(() => textOf(page, '.goal-summary:not([hidden])')).match(/^In short: A node votes once/);
   await pressInGoal(page, 'Back');
   await untilCards(page, 3);
 

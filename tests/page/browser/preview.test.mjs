@@ -126,6 +126,12 @@ eachBrowser.main('a served lesson follows each save, and keeps its card', async 
     save(EXAMPLE.replace('animate', 'animated'));
     await poll(() => warning(page)).match(/cannot be run\. Line \d+\b.*animated/);
     await poll(cards).deepEqual(['Two nodes ask for votes', 'Both have won']);
+
+    save(EXAMPLE.replace('Aïcha is 1', 'Aïcha is 2'));
+    await poll(() => warning(page)).match(/cannot be run\. Line \d+: The claim “term Michel Aïcha is 2” is false/);
+    await page.goto('about:blank');
+    await page.goto(url);
+    await poll(() => page.$eval('#diagnostic', (one) => one.textContent)).match(/The claim .* is false/);
     await leave(page);
   });
 });

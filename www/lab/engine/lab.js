@@ -271,10 +271,26 @@ export async function readLesson(text, core) {
   return guarded(() => glue.readLesson(text));
 }
 
+/**
+ * Rejects if a run of a lesson contradicts a claim, an answer or the solution of a goal.
+ * @param {string} text
+ * @param {Options['core']} [core]
+ */
+export async function checkLesson(text, core) {
+  const { parts } = await readLesson(text, core);
+  for (const [index, { script }] of parts.flat().entries()) {
+    const glue = await glueFor(script, core);
+    guarded(() => glue.checkLessonRun(text, index, Number(DEFAULT_SEED)));
+    // The page gets its turn between two runs.
+    await new Promise((resolve) => setTimeout(resolve));
+  }
+}
+
 /** @param {string} script @param {Options['core']} core */
 async function glueFor(script, core) {
   const custom = core && typeof core === 'string' ? await loadCustomCore(core) : null;
-  return (custom ?? (await pluginFor(script, core)) ?? (await loadCore(script))).glue;
+  const own = custom && isForCustomCore(custom, script) ? custom : null;
+  return (own ?? (await pluginFor(script, core)) ?? (await loadCore(script))).glue;
 }
 
 /**

@@ -11,7 +11,7 @@ import { diagnosticOf, loadEngine, messageOf } from '../../lab/run/open.js';
  */
 export async function errorIn(text) {
   try {
-    const { openLab } = await loadEngine();
+    const { checkLesson, openLab } = await loadEngine();
     for (const script of await scriptsIn(text)) {
       const lab = await openLab(script, { engine: 'in-page', core: pageCore(), isChecked: true });
       try {
@@ -20,6 +20,7 @@ export async function errorIn(text) {
         lab.dispose();
       }
     }
+    if (isLesson(text)) await checkLesson(text, pageCore());
     return null;
   } catch (error) {
     const detail = diagnosticOf(error);

@@ -14,7 +14,7 @@ import { prose } from '../parts/prose.js';
 export const isPrompted = ({ prompt }) => Boolean(prompt && (prompt.answers.length > 0 || prompt.action !== ''));
 
 /** @param {string} text @param {readonly string[]} names */
-function emphasised(text, names) {
+export function emphasised(text, names) {
   const parts = text.split(/\*\*(.+?)\*\*/);
   return parts.flatMap((part, index) => (index % 2 === 1 ? h('b', { text: part }) : prose(part, names)));
 }

@@ -5,6 +5,7 @@
 import { attemptAt, panelFor, playSolution, starsFor } from '../../run/lessons/goal.js';
 import { doneWords, hintsOf, scoreWords, starWords } from '../../text/goals.js';
 import { h, setText, show } from '../../../viewer/dom.js';
+import { emphasised } from '../../../viewer/slides/prompt.js';
 
 /** @import { Needs } from '../needs.js' */
 /**
@@ -15,6 +16,7 @@ import { h, setText, show } from '../../../viewer/dom.js';
  * @typedef {object} Lesson
  * @property {(withSolution: boolean) => void} restart
  * @property {(stars: number) => void} onMet
+ * @property {string} summary - the lesson's, if the goal ends it
  * @property {(() => void) | null} back - to the card before the goal
  * @property {{label: string, go: () => void} | null} next
  */
@@ -35,6 +37,7 @@ export function createGoal(needs, { goal, words, start, showsSolution }, lesson)
   let attempt = { actions: 0, spoiled: '', metAt: null };
   const [score, text] = [h('b', { class: 'goal-score' }), h('span')];
   const hint = h('p', { class: 'goal-hint', 'aria-live': 'polite' });
+  const summary = h('p', { class: 'goal-summary' }, h('b', { text: 'In short: ' }), ...emphasised(lesson.summary, []));
   const buttons = {
     back: pressed('Back', () => lesson.back?.()),
     hint: pressed('', () => {
@@ -49,7 +52,7 @@ export function createGoal(needs, { goal, words, start, showsSolution }, lesson)
   const panel = h(
     'section',
     { class: 'goal', 'aria-label': 'Goal' },
-    h('div', {}, h('p', { role: 'status' }, score, ' ', text), hint),
+    h('div', {}, h('p', { role: 'status' }, score, ' ', text), hint, summary),
     h('div', { class: 'goal-buttons' }, ...Object.values(buttons)),
   );
   layout.goal.append(panel);
@@ -64,6 +67,7 @@ export function createGoal(needs, { goal, words, start, showsSolution }, lesson)
     setText(text, isWon() ? doneWords(goal, actions) : spoiled ? `${spoiled} Go back to before it.` : words);
     setText(hint, isWon() ? '' : (hints[hintsGiven - 1] ?? ''));
     setText(buttons.hint, hintsGiven === 0 ? 'Hint' : `Next hint (${hintsGiven + 1} of ${hints.length})`);
+    show(summary, lesson.summary !== '' && (isWon() || showsSolution));
     show(buttons.back, lesson.back !== null);
     show(buttons.hint, !showsSolution && !isWon() && hintsGiven < hints.length);
     show(buttons.solution, !showsSolution && !isWon() && goal.solution.length > 0);
@@ -110,7 +114,7 @@ export function createGoal(needs, { goal, words, start, showsSolution }, lesson)
   if (showsSolution) return void showSolution().catch(showError);
   shown.onGoalDraw = () => void judge().catch(showError);
   const hadFocus = root.host.matches(':focus-within');
-  void send({ do: 'panel', panel: panelFor(goal) }).then(async () => {
+  void send({ do: 'panel', panel: panelFor(goal, lab) }).then(async () => {
     // The sheet would cover the task.
     if (!shown.isWide) await send({ do: 'tools', isOpen: false });
     if (hadFocus) buttons.hint.focus({ preventScroll: true });

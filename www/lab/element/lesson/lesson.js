@@ -12,6 +12,7 @@ import { loadPanes, loadTools } from '../load-parts.js';
 import { namedColumns } from '../table/columns.js';
 import { loadEngine, notFound } from '../../run/open.js';
 import { cardNamed, findLesson, lessonAddress, splitAddress } from '../../run/lessons/address.js';
+import { isolates } from '../../run/lessons/goal.js';
 import { partOf } from '../../run/lessons/parts.js';
 import { createSlides, keyOf, placeOf } from '../../../viewer/slides/slides.js';
 
@@ -46,7 +47,7 @@ export async function lessonNamed(lessons, name) {
  * @param {string} text - of the lesson, unless the options name a built-in one
  */
 export async function openLesson(host, options, text) {
-  const { listLessons, readLesson } = await loadEngine();
+  const { checkLesson, listLessons, readLesson } = await loadEngine();
   const address = splitAddress(options.tour);
   if (options.tour) listed ??= await listLessons();
   const entry = options.tour ? await lessonNamed(listed ?? [], address.id) : null;
@@ -55,8 +56,20 @@ export async function openLesson(host, options, text) {
   const { plugin, core } = options.wanted;
   const [read, sheet] = await Promise.all([readLesson(source, plugin ?? core), loadSlidesStyle(), loadPanes()]);
   const lesson = new OpenLesson(host, options, { entry, text: source, read, sheet });
+  // An author should hear of an error at once, and not when a reader gets to it.
+  if (!entry) await lesson.allParts();
+  // The lab's page has checked a text that it sets, unless that comes from a stored run, which has to open.
+  const isFromPage = options.wanted.text !== null && host.hasAttribute('data-framed');
+  if (!entry && !isFromPage) await checkLesson(source, plugin ?? core);
   await lesson.start(placeOf(card) ?? { part: 0, card: 0 });
   return lesson;
+}
+
+/** Whether each question of a lesson has an answer. @param {import('../../engine/shapes.js').Lesson} lesson @param {Record<string, string>} given */
+function areAnswered({ parts }, given) {
+  return parts.every((runs, part) =>
+    runs.flatMap(({ prompts }) => prompts).every(({ answers }, card) => !answers[0] || keyOf({ part, card }) in given),
+  );
 }
 
 export class OpenLesson {
@@ -106,10 +119,8 @@ export class OpenLesson {
   }
 
   /** @param {Place} place */
-  async start(place) {
-    // An author should hear of an error at once, and not when a reader gets to it.
-    if (!this.#source.entry) await this.allParts();
-    await this.#slides.go(place);
+  start(place) {
+    return this.#slides.go(place);
   }
 
   /** Removes the slides, and what the element says about them. */
@@ -178,6 +189,7 @@ export class OpenLesson {
     };
     shown.slides = goal ? null : { ...this.#slides, setLarge, allParts: () => this.allParts() };
     shown.hasGoal = Boolean(goal);
+    shown.isIsolating = Boolean(goal && isolates(goal, lab));
     // A card may have been revealed while its run was opening.
     if (this.#run !== this.#runKey()) this.#turn();
     else if (!goal) void seek(card.frame);
@@ -203,6 +215,7 @@ export class OpenLesson {
         this.#announce(0);
       },
       onMet: (stars) => this.#announce(stars),
+      summary: isLast ? this.#source.read.summary : '',
       back: isFirst ? null : leaveFor(before),
       next: isLast
         ? (next && { label: 'Next lesson', go: () => this.#toLesson(next) }) || null
@@ -276,8 +289,8 @@ export class OpenLesson {
   /** @param {number} stars */
   #announce(stars) {
     const { place, card, isLast } = this.#selected();
-    const { entry, text } = this.#source;
-    const isDone = isLast && (!card.prompt?.goal || stars > 0);
+    const { entry, text, read } = this.#source;
+    const isDone = isLast && (!card.prompt?.goal || stars > 0) && areAnswered(read, this.#answers);
     const where = { id: entry?.id ?? '', text, card: keyOf(place), isGoal: Boolean(this.#goal()) };
     /** @type {Progress} */
     const detail = { ...where, showsSolution: this.#showsSolution, isDone, stars, answers: this.#answers };

@@ -65,7 +65,8 @@ const SECTIONS = {
   },
   node: {
     isOffered: ({ model }) => model.frame.rows.length > 0,
-    draw: (body, { model, send }) => renderNodeTools(body, model.frame.rows, send),
+    draw: (body, { model, shown, send }) =>
+      renderNodeTools(body, { ...model.frame, isIsolating: shown.isIsolating }, send),
   },
   spawn: {
     isOffered: (scene) => newName(scene) !== undefined,

@@ -8,6 +8,7 @@ import { eachAction, marksOf } from '../time/marks.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('../../engine/shapes.js').LessonGoal} Goal */
+/** @typedef {import('../../engine/messages.js').Parser} Parser */
 /** @typedef {import('../../engine/messages.js').ScriptAction} ScriptAction */
 
 /** The maximum number of events counted. Goals take about a dozen. */
@@ -117,10 +118,20 @@ function spoiledBy(done, goal) {
   return '';
 }
 
-/** The section of the tools that has the actions for a goal. @param {Goal} goal @returns {'choices' | 'links' | 'requests' | 'node'} */
-export function panelFor({ countsEvents, allowed }) {
+/** Whether a goal's solution cuts all links of a node in one action. @param {Goal} goal @param {Parser} parser */
+export function isolates({ solution }, parser) {
+  return actionsIn(parser.parseScript(solution.join('\n'))).some(({ text, subject }) => text === `cut ${subject}`);
+}
+
+/**
+ * The section of the tools that has the actions for a goal.
+ * @param {Goal} goal @param {Parser} parser @returns {'choices' | 'links' | 'requests' | 'node'}
+ */
+export function panelFor(goal, parser) {
+  const { countsEvents, allowed } = goal;
   const allows = (/** @type {string[]} */ ...verbs) => allowed.some(([verb]) => verbs.includes(verb));
   if (countsEvents) return 'choices';
+  if (isolates(goal, parser)) return 'node';
   if (allows('cut')) return 'links';
   return allowed.length === 0 || allows('crash', 'pause', 'restart') ? 'node' : 'requests';
 }

@@ -10,10 +10,10 @@ const leads = (/** @type {Row} */ row) => row.status === 'running' && row.cells.
 
 /**
  * @param {HTMLElement} host
- * @param {Row[]} rows
+ * @param {{rows: Row[], cuts: {from: string}[], isIsolating: boolean}} data - `isIsolating`: the fault is to cut the node's links
  * @param {import('../commands.js').Send} send
  */
-export function renderNodeTools(host, rows, send) {
+export function renderNodeTools(host, { rows, cuts, isIsolating }, send) {
   if (!host.firstChild) build(host, send);
   const select = /** @type {HTMLSelectElement} */ (host.firstChild);
   const [crash, more] = host.querySelectorAll('button');
@@ -32,10 +32,12 @@ export function renderNodeTools(host, rows, send) {
   );
   if (select.value !== row.name) select.value = row.name;
   const isDown = row.status === 'crashed' || row.status === 'left';
-  const verb = isDown ? 'Restart' : 'Crash';
-  setText(crash, verb);
-  setAttribute(crash, 'aria-label', `${verb} ${row.name}`);
-  onPress(crash, send, `${verb.toLowerCase()} ${row.name}`);
+  const isCutOff = cuts.filter(({ from }) => from === row.name).length >= rows.length - 1;
+  const isolation = isCutOff ? ['heal', 'Reconnect'] : ['cut', 'Isolate'];
+  const [verb, word = ''] = isDown ? ['restart', 'Restart'] : isIsolating ? isolation : ['crash', 'Crash'];
+  setText(crash, word);
+  setAttribute(crash, 'aria-label', `${word} ${row.name}`);
+  onPress(crash, send, `${verb} ${row.name}`);
   setAttribute(more, 'data-node', row.node);
   onPress(more, send, { do: 'node-menu', node: row.node });
 }
