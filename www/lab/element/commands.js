@@ -240,12 +240,6 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing,
       await walk.seek(frame);
       reveal(layout.main);
     },
-    'show-replay': async ({ rows }) => {
-      if (rows) await loadPanes().then(() => loadedPanes()?.loadSteps());
-      const { branch, frame } = lab.status();
-      const usual = frame > 0 ? [{ frame, since: frame - 1 }] : [];
-      shown.seenTables.set(branch, { usual, extent: '', added: [], rows });
-    },
     'show-steps': async ({ failure }) => {
       const { branch } = lab.status();
       const seen = shown.seenTables.get(branch) ?? { usual: [], extent: '', added: [] };

@@ -7,7 +7,7 @@ import { insertStyle } from './style.js';
 import { fetchCss } from '../../viewer/css.js';
 
 export { chooseFailure, drawExplanation, explainedColumns } from './failure/explanation.js';
-export { loadSteps, readsAt } from './failure/failures.js';
+export { readsAt } from './failure/failures.js';
 export { drawMode } from './playback/mode.js';
 export { drawOverTime } from './cards/over-time.js';
 export { settledDeck } from './cards/deck.js';

@@ -52,7 +52,6 @@
  *   | {do: 'dismiss', notice?: number}
  *   | {do: 'redraw'} | {do: 'add-frames', text: string}
  *   | {do: 'source', draw: (scene: any) => void}
- *   | {do: 'show-replay', rows: import('../engine/shapes.js').Explanation | null}
  *   | {do: 'observe', onDraw: () => void, onTools: () => void}
  *   | {do: 'fullscreen'}
  *   | {do: 'help'}} PageCommand

@@ -63,7 +63,8 @@ export function createResults(page, { pane, state, shownCode }, searching) {
   /** @param {Lab} lab @param {boolean} isFailing */
   function showStep(lab, isFailing) {
     const { branch, frame } = lab.status();
-    const explanation = isFailing ? explainedOn(lab, branch) : (comparisonOf(lab)?.rows ?? null);
+    const isExpected = isFailing || Boolean(comparisonOf(lab)?.steps.length);
+    const explanation = explainedOn(lab, branch) ?? (isExpected ? undefined : null);
     // The last lines stay in grey until the replay is explained, so that the code does not jump.
     pane.container.toggleAttribute('data-explaining', explanation === undefined);
     const step = explanation?.steps?.find((one) => one.frame === frame);

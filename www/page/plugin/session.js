@@ -34,24 +34,21 @@ function storageNote({ isSaved }) {
 }
 
 /** @param {Page} page @param {Plugin} plugin @param {import('./trial.js').Trial} trial */
-async function showRun(page, plugin, { script, record, isSame }) {
+async function showRun(page, plugin, { script, record, tables = [], isSame }) {
   if (!record) return page.run(script, plugin);
   const run = page.shownRun();
-  const { isFree, shownView, paused } = run.element;
+  const { isFree, shownView, keptCards, paused } = run.element;
+  const cards = { columns: [], computed: [], preferred: [], ...keptCards, tables, first: undefined };
   const refuse = (/** @type {string} */ why) => {
     throw new Error(`The run cannot be replayed with the edited plug-in: ${why}`);
   };
-  const past = { record: Promise.resolve({ ...record, isFree, ...shownView }), refuse };
+  const past = { record: Promise.resolve({ ...record, isFree, ...shownView, cards }), refuse };
   if (!isSame) return page.run(script, plugin, past);
   run.isEdited = true;
   Object.assign(run.element, { past, pluginCode: plugin });
   const lab = /** @type {import('./trial.js').Lab} */ (await run.element.ready);
-  const comparison = comparisonOf(lab);
-  // A run that no longer fails has opened at the step that differs.
-  if (comparison && lab.mainFailure() === undefined)
-    await sendCommand(run.element, { do: 'show-replay', rows: comparison.rows });
   // The verdict counts the skipped lines. Their numbers in the element's notice would pass for those of the code.
-  if (comparison?.skipped) await sendCommand(run.element, { do: 'dismiss' });
+  if (comparisonOf(lab)?.skipped) await sendCommand(run.element, { do: 'dismiss' });
   // The element reports its own errors.
   if (!paused) await run.element.play().catch(() => {});
 }

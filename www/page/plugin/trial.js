@@ -25,7 +25,7 @@ import { failureOf } from './verdict.js';
  * @typedef {object} Comparison
  * @property {Baseline} baseline
  * @property {import('./difference.js').Difference} difference
- * @property {import('../../lab/engine/shapes.js').Explanation | null} rows - the failure's steps, if they no longer fail
+ * @property {number[]} steps - the frames of the failure's steps that still happen; none if the replay fails too
  * @property {string} unplayed - says which of the user's actions could not be repeated; empty for none
  * @property {number} skipped - how many more of the script's actions are impossible
  * @property {string} run - the `identityOf` the replay
@@ -34,6 +34,7 @@ import { failureOf } from './verdict.js';
  * @typedef {object} Trial
  * @property {string} script
  * @property {Record | null} record - null for a new run
+ * @property {import('../../lab/run/saved/kept-cards.js').KeptCards['tables']} [tables] - those that it opens with
  * @property {boolean} isSame - the protocol has kept its name
  * @property {string} warnings
  * @property {{message: string, line: number | null} | null} error - the code has thrown, or exceeded a limit
@@ -130,20 +131,28 @@ async function compare(lab, baseline, selected, signal) {
   const { plugin, record, failure } = baseline;
   const unplayed = await replayUntil(lab, record, Math.max(failure.timeMs, lab.setup.endMs ?? 0), signal);
   const failing = lab.mainFailure();
-  const { difference, planned, frames } = await withLab(
+  const { difference, planned, steps } = await withLab(
     { plugin, script: record.script, seed: record.seed, signal },
     async (before) => {
       await replay(before, record, signal);
       const planned = actionCount(before);
       const difference = await findDifference(before, lab, failure.frame, signal);
       const kept = failing === undefined ? baseline.frames : [];
-      return { planned, difference, frames: await matchingFrames(before, lab, kept, difference, signal) };
+      return { planned, difference, steps: await matchingFrames(before, lab, kept, difference, signal) };
     },
   );
   const skipped = unplayed ? 0 : Math.max(0, planned - actionCount(lab));
-  const rows = (await lab.rowsAt?.(frames)) ?? null;
   lab.seek(failing === undefined ? (difference.frame ?? failure.frame) : Math.min(selected ?? failing, failing));
-  return { baseline, difference, rows, unplayed, skipped, run: identityOf(lab) };
+  return { baseline, difference, steps, unplayed, skipped, run: identityOf(lab) };
+}
+
+/** A run that no longer fails begins with the table of the step that differs. @param {Lab} lab @param {Comparison} comparison */
+function tablesOfFix(lab, { steps }) {
+  const { branch, branches, frame } = lab.status();
+  if (frame === 0 || lab.mainFailure() !== undefined) return [];
+  const own = [{ frame, since: frame - 1 }];
+  const tables = { frames: [frame], own, covered: frame, added: [], ...(steps.length > 0 && { steps }) };
+  return branches.map(({ id }) => (id === branch ? tables : null));
 }
 
 /** @param {Lab} lab */
@@ -180,8 +189,11 @@ export async function tryOut(plugin, shown, signal) {
       : shown.editScript(record.script, [{ do: 'line', keyword: 'protocol', argument: key }]);
   return withLab({ plugin, script, seed: record.seed, signal }, async (lab) => {
     if (baseline) {
-      comparisons.set(plugin, await compare(lab, baseline, selected, signal));
-    } else if (outcome.status === 'holds' && outcome.expectations.length > 0 && record.actions.length === 0) {
+      const comparison = await compare(lab, baseline, selected, signal);
+      comparisons.set(plugin, comparison);
+      return { script, record: recordOf(lab), tables: tablesOfFix(lab, comparison), isSame, ...diagnose(lab) };
+    }
+    if (outcome.status === 'holds' && outcome.expectations.length > 0 && record.actions.length === 0) {
       await replayUntil(lab, record, Math.max(endMs, lab.setup.endMs ?? 0), signal);
       lab.seek(lab.mainFailure() ?? frame);
     } else {

@@ -5,6 +5,7 @@
 /** @typedef {import('../scene.js').Shown} Shown */
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('../../run/saved/kept-cards.js').KeptCards} KeptCards */
+/** @typedef {import('../../run/saved/kept-cards.js').OwnTable} OwnTable */
 
 /**
  * @param {Lab} lab
@@ -16,17 +17,16 @@ export function keptCardsOf(lab, shown, hasStory = true) {
   const { seenTables, columnChoice, computed, preferred = [], series } = shown;
   const tables = lab.status().branches.map(({ id }) => {
     const seen = seenTables.get(id);
-    // The steps of a failure that edited code no longer has are no part of the run.
-    if (!seen || seen.rows) return null;
-    const { usual, covered = 0, added, showsMain, hasTimes, failure } = seen;
+    if (!seen) return null;
+    const { usual, steps, covered = 0, added, showsMain, hasTimes, failure } = seen;
     if (series?.branch === id && !canRecompute(series, seen, hasStory)) {
-      const frames = [...new Set(series.tables.map(({ frame }) => frame))];
-      return { frames, covered: Math.max(covered, frames.at(-1) ?? 0), added: [], showsMain: false, hasTimes };
+      const last = series.tables.at(-1)?.frame ?? 0;
+      return { ...listed(series.tables), covered: Math.max(covered, last), added: [], showsMain: false, hasTimes };
     }
     const spans = added.map(({ frame, since }) => ({ frame, since }));
     // Without a failure, the reader decides again whether there are main tables.
     const main = showsMain && failure === undefined ? {} : { showsMain, failure };
-    return { frames: usual.map(({ frame }) => frame), covered, added: spans, hasTimes, ...main };
+    return { ...listed(usual), ...(steps && { steps }), covered, added: spans, hasTimes, ...main };
   });
   /** @type {KeptCards['columns']} */
   const columns = [...columnChoice].map(([index, isOn]) => [lab.setup.columns[index]?.id ?? '', isOn]);
@@ -34,12 +34,24 @@ export function keptCardsOf(lab, shown, hasStory = true) {
   return { tables, columns, computed, preferred, first: scrolledTo(shown, lab.status().frame) };
 }
 
+/** Without words, which a stranger's link could pass off as the engine's. @param {OwnTable} table @returns {OwnTable} */
+export const withoutWords = ({ frame, since, timeMs, columns, shared }) => ({ frame, since, timeMs, columns, shared });
+
+/** @param {import('./table-series.js').Table[]} all */
+function listed(all) {
+  const tables = all.filter(({ frame }, at) => frame !== all[at - 1]?.frame);
+  const own = tables.filter(
+    ({ since, timeMs, columns }, at) => since !== (tables[at - 1]?.frame ?? 0) || timeMs || columns,
+  );
+  return { frames: tables.map(({ frame }) => frame), ...(own.length > 0 && { own: own.map(withoutWords) }) };
+}
+
 /**
  * Whether a reader can find these tables again. Those of a replay follow the failure of another branch.
  * @param {import('./table-series.js').Series} series @param {import('./table-series.js').Seen} seen @param {boolean} hasStory
  */
-function canRecompute({ tables, explanation }, { failure }, hasStory) {
-  const isReplay = Boolean(explanation) && failure === undefined;
+function canRecompute({ tables, explanation, steps }, { failure }, hasStory) {
+  const isReplay = Boolean(explanation) && !steps && failure === undefined;
   return !isReplay && (hasStory || !tables.some(({ written }) => written));
 }
 
@@ -65,13 +77,16 @@ export function restoredCards(lab, { tables, columns, preferred, first }) {
   for (const { id, frames: last } of lab.status().branches) {
     const kept = tables[id];
     if (!kept) continue;
-    const { frames, covered, added, showsMain, hasTimes, failure } = kept;
-    const usual = frames.filter((frame) => frame <= last).map((frame, at) => ({ frame, since: frames[at - 1] ?? 0 }));
-    // One table for each frame. Any other field of a stranger's link would pass for the engine's words.
-    const spanByFrame = new Map(added.map(({ frame, since }) => [frame, { frame, since }]));
-    const spans = [...spanByFrame.values()];
-    const judged = Math.min(covered, last);
-    seenTables.set(id, { usual, extent: '', judged, covered: judged, added: spans, showsMain, hasTimes, failure });
+    const { frames, showsMain, hasTimes, failure } = kept;
+    const own = new Map(kept.own?.map((table) => [table.frame, withoutWords(table)]));
+    const usual = frames
+      .filter((frame) => frame <= last)
+      .map((frame, at) => own.get(frame) ?? { frame, since: frames[at - 1] ?? 0 });
+    // One table for each frame.
+    const added = [...new Map(kept.added.map(({ frame, since }) => [frame, { frame, since }])).values()];
+    const steps = kept.steps?.filter((frame) => frame > 0 && frame <= last);
+    const judged = Math.min(kept.covered, last);
+    seenTables.set(id, { usual, steps, extent: '', judged, covered: judged, added, showsMain, hasTimes, failure });
   }
   /** @type {Shown['columnChoice']} */
   const columnChoice = new Map();

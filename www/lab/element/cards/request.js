@@ -24,11 +24,11 @@ export function cardOf(scene, { tables, mainCount, explanation, steps }, index, 
   const table = tables[index] ?? { frame: 0, since: 0 };
   const { frame, since, written } = table;
   const storyFrames = shown.written.map((one) => one.frame);
-  const isExplained = index < mainCount;
+  const isExplained = index < mainCount || table.shared !== undefined;
   const columns = {
     ...columnRequest(scene, written),
     own: table.columns,
-    shared: isExplained ? explanation?.columns : [],
+    shared: table.shared ?? (isExplained ? explanation?.columns : []),
     fixed: shown.home && !written ? Object.keys(shown.home.tables) : [],
   };
   /** @type {CardRequest} */
@@ -44,7 +44,7 @@ export function cardOf(scene, { tables, mainCount, explanation, steps }, index, 
     instead: table.instead,
     notes: table.instead ? table.messages : [],
     isExplained,
-    isFailure: frame === explanation?.frame,
+    isFailure: !table.shared && frame === explanation?.frame,
     reads: readsAt(lab, model.status.branch, frame),
     ...(written && writtenRequest(written, storyFrames)),
     columns,

@@ -6,7 +6,8 @@
  * No table is shown until that is settled. From then on tables are only appended, unless the reader asks for others.
  */
 
-import { explainedOn, failureAt } from '../failure/failures.js';
+import { withoutWords } from './kept.js';
+import { explainedOn, failureAt, stepsAt } from '../failure/failures.js';
 import { initialSwitches } from '../failure/remedy.js';
 import { isDecided } from '../../run/failure/verdict.js';
 import { eachAction, isChanged, mainFailureOf } from '../../run/time/marks.js';
@@ -18,9 +19,10 @@ import { hasSteps } from '../../text/chain.js';
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/shapes.js').Explanation} Explanation */
 /**
- * A table without `text` gets the engine's caption. `label` names it on the timeline.
+ * A table without `text` gets the engine's caption. `label` names it on the timeline. One of a replay has the columns of
+ * the failure's explanation as `shared`.
  * @typedef {Partial<import('../../engine/shapes.js').FailureTable> & {frame: number, since: number, label?: string,
- *   written?: import('../../engine/shapes.js').WrittenTable}} Table
+ *   shared?: string[], *   written?: import('../../engine/shapes.js').WrittenTable}} Table
  */
 /**
  * @typedef {object} Series
@@ -49,7 +51,7 @@ import { hasSteps } from '../../text/chain.js';
  * @property {boolean} [showsMain] - whether the main tables are shown; undefined until the first are shown
  * @property {boolean} [hasTimes] - the tables are headed by their times
  * @property {number} [failure] - the frame of the failure to explain
- * @property {Explanation | null} [rows] - what has become of a failure's steps, now that edited code does not fail
+ * @property {number[] | undefined} [steps] - the frames of a failure's steps that still happen, if edited code does not fail
  */
 
 /** A line of an explanation brings in its own column, unless that is among so many of the explanation's. */
@@ -81,11 +83,12 @@ export function chooseTables(scene) {
   }
 
   chooseFailureToExplain(scene, seen);
-  const { failure } = seen;
-  const replayed = failure === undefined ? replayedBy(scene) : undefined;
-  const explanation = failure === undefined ? (replayed ?? seen.rows) : failureAt(scene, failure).explanation;
+  const { failure, steps } = seen;
+  const replayed = failure === undefined && !steps ? replayedBy(scene) : undefined;
+  const known = failure === undefined ? steps && stepsAt(scene, steps) : failureAt(scene, failure);
+  const explanation = known ? known.explanation : replayed;
   if (lab.realTime?.isRunning) seen.showsMain ??= false;
-  if (failure !== undefined && explanation === undefined && seen.showsMain !== false)
+  if (known && explanation === undefined && seen.showsMain !== false)
     return { ...(shown.series?.branch === branch ? shown.series : { ...plain, tables: [] }), isPending: true };
   if (explanation && !replayed && hasSteps(explanation)) {
     seen.showsMain ??= true;
@@ -93,7 +96,7 @@ export function chooseTables(scene) {
     return { ...plain, tables: withAdded(scene, seen, seen.usual, null), hasMain: true, hasSteps: true };
   }
   const own = explanation?.tables ?? [];
-  const chosen = replayed ? inReplay(scene, own) : own.map((table, index) => labelled(table, index, own));
+  const chosen = replayed ? inReplay(scene, replayed) : own.map((table, index) => labelled(table, index, own));
   seen.showsMain ??= chosen.length > 0;
   const mainTables = seen.showsMain ? chosen : [];
   const frames = seen.usual.map(({ frame }) => frame);
@@ -125,7 +128,7 @@ function storyOf(scene, seen) {
   if (own.length === 0) return null;
   const hasMain = shown.controls === 'full';
   seen.showsMain ??= true;
-  const wantsAll = hasMain && !seen.showsMain;
+  const wantsAll = !seen.showsMain;
   if (wantsAll || acted < Infinity) extend(scene, seen);
   if (wantsAll) return { tables: withAdded(scene, seen, seen.usual, null), hasMain };
   const later = seen.usual.map(({ frame }) => frame).filter((frame) => frame >= acted);
@@ -143,12 +146,18 @@ function bySteps(explanation) {
   return { steps, tables, explanation, mainCount: tables.length };
 }
 
-/** A branch that the reader makes in this view keeps the tables before its action. @param {Scene} scene @returns {Seen} */
+/**
+ * A branch that the reader makes in this view keeps the tables before its action. An explanation's words are about a
+ * failure that the branch may not have, so they go.
+ * @param {Scene} scene @returns {Seen}
+ */
 function inherited({ shown: { series, seenTables }, model: { status } }) {
   const { parent, fork = 0 } = status.branches.find(({ id }) => id === status.branch) ?? {};
   if (!series || series.branch !== parent || fork === 0) return { usual: [], extent: '', added: [] };
   const tables = series.steps ? (seenTables.get(series.branch)?.usual ?? []) : series.tables;
-  const before = tables.filter(({ frame }) => frame <= fork);
+  const before = tables
+    .filter(({ frame }) => frame <= fork)
+    .map((table) => (table.written ? table : withoutWords(table)));
   return { usual: appended(before, [fork + 1]), extent: '', added: [], showsMain: false };
 }
 
@@ -183,7 +192,7 @@ function chooseFailureToExplain(scene, seen) {
   const isKept = seen.showsMain && isFailure(scene, seen.failure);
   const main = isKept ? seen.failure : mainFailureOf(lab, model.marks);
   // The tables of a replay stay if it fails later on.
-  if (asked !== undefined || !seen.showsMain || seen.failure !== undefined || seen.rows) seen.failure = asked ?? main;
+  if (asked !== undefined || !seen.showsMain || seen.failure !== undefined || seen.steps) seen.failure = asked ?? main;
 }
 
 /** @param {Scene} scene @param {number | undefined} frame */
@@ -243,15 +252,15 @@ const replays = new WeakMap();
 /**
  * The moments of a failure's tables in a branch that only switches rules at the start; none in any other branch.
  * @param {Scene} scene
- * @param {Explanation['tables']} original
+ * @param {Explanation} explanation
  * @returns {Table[]}
  */
-function inReplay({ lab, model: { marks, status } }, original) {
+function inReplay({ lab, model: { marks, status } }, { tables: original, columns: shared }) {
   const switches = initialSwitches(lab, marks);
   const known = replays.get(original);
   if (known?.branch === status.branch) return known.tables;
   if (switches.length === 0 || isChanged(lab, marks)) return [];
-  const tables = lab.replayedTables(original, switches.length);
+  const tables = lab.replayedTables(original, switches.length).map((table) => ({ ...table, shared }));
   replays.set(original, { branch: status.branch, tables });
   return tables;
 }

@@ -40,7 +40,7 @@ export function drawSteps(scene, explanation, sheet) {
   if (known.frame.frame !== at) known.frame = lab.frame({ frame: at });
   const { frame } = known;
   const row = rows.find(({ step }) => step.frame === at);
-  const isFixed = shown.seenTables.get(model.status.branch)?.rows === explanation;
+  const isFixed = shown.seenTables.get(model.status.branch)?.failure === undefined;
   renderSteps(
     layout.steps,
     {

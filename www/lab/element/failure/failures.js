@@ -26,7 +26,7 @@ let stepsView;
 /** Draws the steps of an explanation. It has been loaded by the time that `failureAt` gives one with steps. */
 export const loadedSteps = () => stepsView;
 
-export async function loadSteps() {
+async function loadSteps() {
   const { drawSteps, loadStyle } = await import('./failure-steps.js');
   const sheet = await loadStyle();
   stepsView = (scene, explanation) => drawSteps(scene, explanation, sheet);
@@ -37,10 +37,24 @@ export async function loadSteps() {
  * @param {Scene} scene
  * @param {number} at
  */
-export function failureAt({ lab, model, shown, redraw }, at) {
+export function failureAt(scene, at) {
+  return knownAt(scene, String(at), at, () => explainOnce(scene.lab, at));
+}
+
+/**
+ * The same for the steps of a failure that edited code has fixed.
+ * @param {Scene} scene
+ * @param {number[]} frames - ascending
+ */
+export function stepsAt(scene, frames) {
+  return knownAt(scene, 'steps', frames.at(-1) ?? 0, async () => (await scene.lab.rowsAt?.(frames)) ?? null);
+}
+
+/** @param {Scene} scene @param {string} name @param {number} at @param {() => Promise<Explanation | null>} explain */
+function knownAt({ lab, model, shown, redraw }, name, at, explain) {
   const all = runs.get(lab) ?? new Map();
   runs.set(lab, all);
-  const key = `${model.status.branch}.${at}`;
+  const key = `${model.status.branch}.${name}`;
   /** @type {Known} */
   let known = all.get(key);
   // A run that was rolled back has new marks, and may have another failure at the same frame.
@@ -62,7 +76,7 @@ export function failureAt({ lab, model, shown, redraw }, at) {
       if (!explanation && lab.status().branch !== model.status.branch) all.delete(key);
     };
     const failed = (/** @type {Error} */ { message }) => Object.assign(known, { explanation: null, error: message });
-    explainOnce(lab, at).then(done).catch(failed).then(redraw);
+    explain().then(done).catch(failed).then(redraw);
   }
   return known;
 }
