@@ -42,7 +42,7 @@ impl Linearizability {
             let (status, report) = match self.read(path) {
                 Ok(history) => {
                     let Linearization { judgement, order, .. } = history.linearize();
-                    let (status, mut report) = match (history.doubt(judgement), judgement) {
+                    let (status, report) = match (history.doubt(judgement), judgement) {
                         (Some(doubt), _) => (Status::Failed, format!("not judged. {doubt}")),
                         (None, Judgement::Broken(event)) => {
                             bad += 1;
@@ -53,7 +53,6 @@ impl Linearizability {
                             (Status::Passed, describe_pass(&history))
                         }
                     };
-                    report.extend(history.warnings.iter().map(|why| format!("\n  warning: {why}")));
                     (status, if self.has_order { report + &write_order(&history, &order, status) } else { report })
                 }
                 Err(message) => (Status::Invalid, message),

@@ -9,6 +9,10 @@ use super::error::{FormError, HISTORY_BYTES_MAX, shown};
 use super::jepsen::{
     Entry, EntryKind, FUNCTIONS, NEMESIS, NIL, STAMP_FIELDS, Skipped, Stamp, Value, entries, unfinished_line,
 };
+use super::kept;
+
+/// Shown in place of a value that an entry does not have.
+const NO_VALUE: &str = "(no value)";
 
 /// A client history that was read from a file.
 #[derive(Clone, Debug)]
@@ -20,8 +24,8 @@ pub struct History {
     pub events: Vec<Event>,
     /// The initial value of every key, as EDN.
     pub(crate) initial: Arc<str>,
-    /// What was assumed about the file, as sentences.
-    pub warnings: Vec<String>,
+    /// The file without the lines and fields that were skipped. It reads as the same history.
+    pub kept: String,
     /// Where the file's order contradicts its times.
     pub(crate) disorder: Option<Disorder>,
     /// The last line, if the file ends in the middle of it while an operation is open.
@@ -63,6 +67,8 @@ pub struct Call {
     error: String,
     pub(crate) key: Option<Arc<str>>,
     pub(crate) action: Action,
+    /// The entry that should have the argument of an update, or the result of a read, has no field `value`.
+    pub(crate) lacks_value: bool,
 }
 
 /// What an operation does. Values are EDN.
@@ -80,6 +86,7 @@ impl Call {
     pub fn request(&self) -> String {
         let argument = match &self.action {
             Action::Read(_) => String::new(),
+            _ if self.lacks_value => format!(" {NO_VALUE}"),
             Action::Write(value) | Action::Append(value) => format!(" {}", shown(value)),
             Action::Cas(from, to) => format!(" [{} {}]", shown(from), shown(to)),
         };
@@ -90,6 +97,7 @@ impl Call {
     /// The value that a read returned, `ok` for a successful update, and otherwise the error, which may be empty.
     pub fn response(&self) -> String {
         match (self.outcome, &self.action) {
+            (EntryKind::Ok, Action::Read(_)) if self.lacks_value => NO_VALUE.to_owned(),
             (EntryKind::Ok, Action::Read(value)) => shown(value),
             (EntryKind::Ok, _) => "ok".to_owned(),
             _ => shown(&self.error),
@@ -112,20 +120,34 @@ impl History {
             return Err(FormError::TooLong);
         }
         let mut skipped = Vec::new();
-        let mut entries = entries(text, &mut skipped)?;
-        let mut history = Self::of_entries(&entries).map_err(|error| at_skipped_line(error, &entries, &skipped))?;
+        let entries = entries(text, &mut skipped)?;
+        let mut history =
+            Self::of_entries(&Vec::from_iter(&entries)).map_err(|error| at_skipped_line(error, &entries, &skipped))?;
         let is_open = history.calls.iter().any(|call| call.completed.is_none());
         history.cut_line = unfinished_line(text, &entries).filter(|_| is_open);
         // The last line has its own treatment.
         skipped.pop_if(|it| Some(it.line) == history.cut_line);
         history.check_open_calls(&skipped)?;
-        let mut events = history.events.iter();
-        entries.retain(|_| events.next().is_some_and(|event| event.call.is_ok()));
-        history.warnings.extend(missing_values(&entries)?);
-        if let Some((field, example)) = (0..STAMP_FIELDS.len()).find_map(|at| Some((at, disorder(&entries, at)?))) {
-            history.disorder = Some(Disorder { example, sorted: Self::sorted_by(entries, field).map(Box::new) });
+        history.check_arguments()?;
+        let is_call = |(entry, event): (_, &Event)| event.call.is_ok().then_some(entry);
+        let of_calls: Vec<&Entry> = entries.iter().zip(&history.events).filter_map(is_call).collect();
+        if let Some((field, example)) = (0..STAMP_FIELDS.len()).find_map(|at| Some((at, disorder(&of_calls, at)?))) {
+            history.disorder = Some(Disorder { example, sorted: Self::sorted_by(of_calls, field).map(Box::new) });
         }
+        history.kept = kept::text(&history, &entries);
         Ok(history)
+    }
+
+    /// An encoder may omit some values, but that cannot explain all updates.
+    fn check_arguments(&self) -> Result<(), FormError> {
+        let mut updates = self.calls.iter().filter(|call| !matches!(call.action, Action::Read(_)));
+        match updates.clone().next() {
+            Some(first) if updates.all(|call| call.lacks_value) => {
+                let why = "no write has the field “value”, which has to hold its argument";
+                Err(FormError::invalid(self.events[first.invoked].line, why))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// An operation without a completion may have any result. So one whose completion is damaged would hide a violation.
@@ -144,7 +166,7 @@ impl History {
     }
 
     /// The history of these entries in the order of one of the [`STAMP_FIELDS`].
-    fn sorted_by(mut entries: Vec<Entry>, field: usize) -> Option<Self> {
+    fn sorted_by(mut entries: Vec<&Entry>, field: usize) -> Option<Self> {
         if entries.iter().any(|entry| entry.stamps[field].is_none()) {
             return None;
         }
@@ -152,18 +174,18 @@ impl History {
         Self::of_entries(&entries).ok()
     }
 
-    fn of_entries(entries: &[Entry]) -> Result<Self, FormError> {
+    fn of_entries(entries: &[&Entry]) -> Result<Self, FormError> {
         let has_tuples = has_tuples(entries);
         let mut history = Self {
             calls: Vec::new(),
             events: Vec::new(),
             initial: NIL.into(),
-            warnings: Vec::new(),
+            kept: String::new(),
             disorder: None,
             cut_line: None,
         };
         let mut pending: BTreeMap<&str, usize> = BTreeMap::new();
-        for (position, entry) in entries.iter().enumerate() {
+        for (position, &entry) in entries.iter().enumerate() {
             let Entry { line, ref process, kind, .. } = *entry;
             let number = process.parse::<u64>().ok();
             let misplaced = |error: fn(usize, u64) -> FormError| match number {
@@ -185,7 +207,7 @@ impl History {
                 let index = pending.remove(&**process).ok_or_else(|| misplaced(FormError::NotCalled))?;
                 let call = &mut history.calls[index];
                 if entry.function != call.function || (kind == EntryKind::Ok && !complete(call, entry, has_tuples)?) {
-                    return Err(mismatch(&entries[call.invoked], entry));
+                    return Err(mismatch(entries[call.invoked], entry));
                 }
                 (call.completed, call.outcome, call.error) = (Some(position), kind, entry.error.clone());
                 Ok(index)
@@ -301,23 +323,9 @@ fn mismatch(invocation: &Entry, completion: &Entry) -> FormError {
     FormError::Invalid(completion.line, why)
 }
 
-/// A warning if an argument or a result is absent. Some encoders omit `nil`, but that cannot explain all updates.
-fn missing_values(entries: &[Entry]) -> Result<Option<String>, FormError> {
-    let needs_value = |entry: &&Entry| entry.kind == if is_read(entry) { EntryKind::Ok } else { EntryKind::Invoke };
-    let mut needing = entries.iter().filter(needs_value);
-    let mut updates = needing.clone().filter(|entry| !is_read(entry));
-    if let Some(first) = updates.clone().next()
-        && updates.all(|entry| entry.lacks_value)
-    {
-        return Err(FormError::invalid(first.line, "no write has the field “value”, which has to hold its argument"));
-    }
-    let first = needing.find(|entry| entry.lacks_value);
-    Ok(first.map(|entry| format!("Line {} has no field “value”. Every missing value is read as nil.", entry.line)))
-}
-
 /// The first place where one of the [`STAMP_FIELDS`] contradicts the file on whether a completion precedes an invocation. No
 /// other order matters to the verdict.
-fn disorder(entries: &[Entry], field: usize) -> Option<String> {
+fn disorder(entries: &[&Entry], field: usize) -> Option<String> {
     // The latest invocation and the latest completion so far, with their lines.
     let mut latest: [Option<(&Stamp, usize)>; 2] = [None, None];
     for entry in entries.iter().filter(|entry| matches!(entry.kind, EntryKind::Invoke | EntryKind::Ok)) {
@@ -343,8 +351,9 @@ fn is_read(entry: &Entry) -> bool {
 
 /// Whether values are `[key value]`, as with `jepsen.independent` and Maelstrom's lin-kv. Reads reveal this, because a
 /// single register is read with `nil`.
-fn has_tuples(entries: &[Entry]) -> bool {
-    let mut invocations = entries.iter().filter(|entry| entry.kind == EntryKind::Invoke && entry.process != NEMESIS);
+fn has_tuples(entries: &[&Entry]) -> bool {
+    let mut invocations =
+        entries.iter().copied().filter(|entry| entry.kind == EntryKind::Invoke && entry.process != NEMESIS);
     if invocations.clone().any(is_read) {
         return invocations.any(|entry| is_read(entry) && entry.key.is_none() && entry.value.pair.is_some());
     }
@@ -388,6 +397,7 @@ fn invoke(entry: &Entry, position: usize, has_tuples: bool) -> Result<Call, Form
         error: String::new(),
         key,
         action,
+        lacks_value: entry.lacks_value && !is_read(entry),
     })
 }
 
@@ -401,6 +411,7 @@ fn complete(call: &mut Call, entry: &Entry, has_tuples: bool) -> Result<bool, Fo
     let is_same = match &mut call.action {
         Action::Read(result) => {
             result.clone_from(&value.text);
+            call.lacks_value = entry.lacks_value;
             true
         }
         Action::Write(own) | Action::Append(own) => *own == value.text,

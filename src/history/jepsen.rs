@@ -15,6 +15,8 @@ use super::{FormError, json};
 
 pub const NIL: &str = "nil";
 pub const NEMESIS: &str = ":nemesis";
+/// Takes the place of a last line that is cut off. Unlike that line, it may have a line end.
+pub const CUT_MARK: &str = "; … cut off";
 /// The functions of the supported models.
 pub const FUNCTIONS: [&str; 6] = [":read", ":get", ":write", ":put", ":cas", ":append"];
 
@@ -34,12 +36,15 @@ pub enum EntryKind {
 
 impl EntryKind {
     pub(crate) fn find(keyword: &str) -> Option<Self> {
-        match keyword {
-            ":invoke" => Some(Self::Invoke),
-            ":ok" => Some(Self::Ok),
-            ":fail" => Some(Self::Fail),
-            ":info" => Some(Self::Info),
-            _ => None,
+        [Self::Invoke, Self::Ok, Self::Fail, Self::Info].into_iter().find(|kind| kind.keyword() == keyword)
+    }
+
+    pub(crate) fn keyword(self) -> &'static str {
+        match self {
+            Self::Invoke => ":invoke",
+            Self::Ok => ":ok",
+            Self::Fail => ":fail",
+            Self::Info => ":info",
         }
     }
 }
@@ -103,9 +108,21 @@ impl Stamp {
     }
 }
 
+/// How an entry is written.
+pub enum Syntax {
+    Columns,
+    Map,
+    /// With the JSON of these fields, which the entry has as EDN.
+    Json {
+        key: Option<Box<str>>,
+        value: Option<Box<str>>,
+    },
+}
+
 /// An invocation or a completion. The process and the function are as written, such as `3` and `:read`.
 pub struct Entry {
     pub line: usize,
+    pub syntax: Syntax,
     pub process: String,
     pub kind: EntryKind,
     pub function: String,
@@ -134,6 +151,9 @@ pub fn has_operations(text: &str) -> bool {
 
 /// The last line of a log, if it has no line end and is no entry, although it begins like the line of the last entry.
 pub fn unfinished_line(text: &str, entries: &[Entry]) -> Option<usize> {
+    if let Some(before) = text.trim_end().strip_suffix(CUT_MARK) {
+        return Some(line_breaks(before) + 1);
+    }
     let last = text.rsplit(['\n', '\r']).next().filter(|line| !line.trim().is_empty())?;
     let (number, entry) = (line_breaks(text) + 1, entries.last()?);
     let first_sign = |line: &str| line.trim_start().chars().next().map(|c| if c.is_ascii_digit() { '0' } else { c });
@@ -247,6 +267,7 @@ fn map_entry(line: usize, form: &Edn<'_>) -> Result<Entry, FormError> {
     let value = field("value").filter(|_| has_value(&process, kind));
     Ok(Entry {
         line,
+        syntax: Syntax::Map,
         kind,
         function: required("f")?,
         key: field("key").map(|key| key.to_string().into()),
@@ -320,5 +341,16 @@ fn column_entry(line: usize, text: &str) -> Result<Option<Entry>, FormError> {
         (Value::read(rest).map_err(|why| FormError::invalid(line, format!("invalid value: {why}")))?, "")
     };
     let (process, function, error) = (process.to_owned(), function.to_owned(), error.to_owned());
-    Ok(Some(Entry { line, process, kind, function, key: None, value, lacks_value: false, stamps: [None, None], error }))
+    Ok(Some(Entry {
+        line,
+        syntax: Syntax::Columns,
+        process,
+        kind,
+        function,
+        key: None,
+        value,
+        lacks_value: false,
+        stamps: [None, None],
+        error,
+    }))
 }

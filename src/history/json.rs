@@ -11,7 +11,7 @@ use serde_json::value::RawValue;
 
 use super::FormError;
 use super::edn::DEPTH_MAX;
-use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, Stamp, Value, has_value, line_breaks};
+use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, Stamp, Syntax, Value, has_value, line_breaks};
 
 /// The fields of an entry. Others are ignored.
 #[derive(Deserialize)]
@@ -97,8 +97,10 @@ fn entry(line: usize, object: &str) -> Result<Entry, FormError> {
         let value = edn.and_then(|edn| Value::read(&edn).map_err(str::to_owned));
         value.map_err(|why| FormError::invalid(line, format!("invalid value: {why}")))
     };
+    let raw = |json: Option<&RawValue>| json.map(|json| json.get().into());
     Ok(Entry {
         line,
+        syntax: Syntax::Json { key: raw(fields.key), value: raw(fields.value) },
         kind,
         function: keyword(&function),
         key: fields.key.map(|key| read(Some(key))).transpose()?.map(|key| key.text),
@@ -110,12 +112,15 @@ fn entry(line: usize, object: &str) -> Result<Entry, FormError> {
     })
 }
 
+pub fn quoted(text: &str) -> String {
+    serde_json::Value::from(text).to_string()
+}
+
 fn as_edn(json: &str, depth: usize) -> Result<String, String> {
     if depth > DEPTH_MAX {
         return Err("it is nested too deeply".to_owned());
     }
     let invalid = |error| syntax_error(&error);
-    let quoted = |text: String| serde_json::Value::String(text).to_string();
     Ok(match json.as_bytes().first() {
         Some(b'[') => {
             let items: Vec<&RawValue> = serde_json::from_str(json).map_err(invalid)?;
@@ -126,12 +131,12 @@ fn as_edn(json: &str, depth: usize) -> Result<String, String> {
             let fields: BTreeMap<String, &RawValue> = serde_json::from_str(json).map_err(invalid)?;
             let mut map = String::new();
             for (name, value) in fields {
-                map.extend([&quoted(name), " ", &as_edn(value.get(), depth + 1)?, " "]);
+                map.extend([&quoted(&name), " ", &as_edn(value.get(), depth + 1)?, " "]);
             }
             format!("{{{map}}}")
         }
         // JSON has escapes that EDN lacks, and several ways to write a character.
-        Some(b'"') => quoted(serde_json::from_str(json).map_err(invalid)?),
+        Some(b'"') => quoted(&serde_json::from_str::<String>(json).map_err(invalid)?),
         _ if json == "null" => NIL.to_owned(),
         _ => json.to_owned(),
     })

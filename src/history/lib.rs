@@ -12,7 +12,8 @@
 //! - `monitor`: checking a run while it goes on, for Raft and the plug-ins
 //! - `monitored`: checking a file with the monitor, if it has too many orders for the checker
 //! - `model`: sequential specifications of a register and a key-value store
-//! - `edn`, `jepsen`, `json`, `calls`, `verdict`: a history file, from its syntax to its verdict
+//! - `edn`, `jepsen`, `json`, `calls`, `missing`, `verdict`: a history file, from its syntax to its verdict
+//! - `kept`: that file without what was skipped
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
@@ -24,6 +25,8 @@ mod edn;
 mod error;
 mod jepsen;
 mod json;
+mod kept;
+mod missing;
 mod model;
 pub mod monitor;
 mod monitored;

@@ -95,6 +95,44 @@ fn an_unknown_outcome_takes_effect_once_or_never_and_a_failure_never() {
 }
 
 #[test]
+fn a_verdict_that_depends_on_a_missing_value_is_not_given() {
+    // The operations follow each other. `?` is a missing value, and `!` a timeout.
+    let judged = |operations: &str| {
+        let mut text = String::new();
+        for (process, operation) in operations.split(", ").enumerate() {
+            let (f, value) = operation.trim_end_matches('!').split_once(' ').expect("it has a value");
+            let value = if value == "?" { String::new() } else { format!(":value {value}") };
+            let (argument, result) = if ["read", "get"].contains(&f) { ("", &*value) } else { (&*value, "") };
+            let end = if operation.ends_with('!') { "info" } else { "ok" };
+            text += &format!("{{:process {process} :type :invoke :f :{f} {argument}}}\n");
+            text += &format!("{{:process {process} :type :{end} :f :{f} {result}}}\n");
+        }
+        let history = History::read(&text).expect("it is valid");
+        let judgement = history.linearize().judgement;
+        history.doubt(judgement).map_or(Ok(judgement), |doubt| Err(doubt[..doubt.find(" has").unwrap_or(0)].to_owned()))
+    };
+    for (operations, line) in [
+        ("write 0, read ?", 4),
+        ("read ?, write 1, read 1", 2),
+        ("write 1, write ?, read 0", 3),
+        ("write 1, write ?, read nil", 3),
+        ("write 1, write ?, cas [0 2], read 2", 3),
+        ("write ?!, write 1, read 0", 1),
+        (r#"put "a", append ?, append "c", get "abc""#, 3),
+    ] {
+        assert_eq!(judged(operations), Err(format!("Line {line}")), "{operations}");
+    }
+    for (operations, judgement) in [
+        ("write 1, read ?, write 2, read 1", Broken(7)),
+        ("write 1, read 2, write ?", Broken(3)),
+        ("write ?, write 1, write 2, read 1", Broken(7)),
+        ("write ?, write 1, read 1, write ?", Linearizable),
+    ] {
+        assert_eq!(judged(operations), Ok(judgement), "{operations}");
+    }
+}
+
+#[test]
 fn independent_keys_are_judged_one_by_one() {
     let with = |end: &str| log(&format!("0 :invoke :write [7 1] | 0 :ok :write [7 1] | {end}"));
     assert_eq!(with("1 :invoke :read [8 nil] | 1 :ok :read [8 nil]"), Ok(Linearizable));

@@ -11,6 +11,7 @@ use super::FormError;
 use super::calls::{Action, Call, Disorder, History};
 use super::checker::Limits;
 use super::jepsen::{EntryKind, NIL};
+use super::missing::{self, Calls};
 use super::model::{CasRegister, Invocation, Model, Response, TextInvocation, TextResponse, TextStore};
 use super::monitored::{self, Access};
 use super::recorded::{Judgement, Linearization, OFFLINE, Operation, linearize};
@@ -20,8 +21,8 @@ use super::recorded::{Judgement, Linearization, OFFLINE, Operation, linearize};
 const NARROW: Limits = Limits { steps_max: 256, steps_after_cut_max: 64, candidates_max: 16, ..OFFLINE };
 
 /// Checks a history in one of Jepsen's formats. Returns the verdict, whose position is a line, and the number of
-/// operations that did not fail. A history whose file is cut off, or whose verdict depends on the order that its times
-/// contradict, is unchecked at its last line.
+/// operations that did not fail. A history whose file is cut off, or whose verdict depends on a missing value or on the
+/// order that its times contradict, is unchecked at its last line.
 ///
 /// # Errors
 /// As [`History::read`].
@@ -82,11 +83,22 @@ impl History {
                 let found = if is_linearizable { "linearizable" } else { "not linearizable" };
                 Some(format!("{example}. The history is {found} only in the order of the file. {ADVICE}"))
             }
-            _ => {
-                let line = self.cut_line.filter(|_| is_linearizable)?;
-                Some(format!("The file is cut off in line {line}, while an operation is open."))
-            }
+            _ if !is_linearizable => None,
+            _ => self.missing_value().or_else(|| {
+                Some(format!("The file is cut off in line {}, while an operation is open.", self.cut_line?))
+            }),
         }
+    }
+
+    /// The first missing value on which a result may depend, as sentences.
+    fn missing_value(&self) -> Option<String> {
+        let event =
+            |call: &Call| call.completed.filter(|_| matches!(call.action, Action::Read(_))).unwrap_or(call.invoked);
+        let first = self.keys().values().flat_map(missing::dependencies).flatten().map(event).min()?;
+        Some(format!(
+            "Line {} has no field “value”, and the verdict depends on it. Write that field even if it is nil, 0 or empty.",
+            self.events[first].line
+        ))
     }
 
     /// Why it would mean nothing that this history is linearizable, as a sentence.
@@ -106,16 +118,21 @@ impl History {
         }
     }
 
-    /// Checks the history. The verdict's position is an index into [`events`](Self::events), and the order has indices
-    /// into [`calls`](Self::calls). Of several keys, the earliest violation is reported.
-    pub fn linearize(&self) -> Linearization {
-        let mut keys: BTreeMap<Option<&str>, Vec<(usize, &Call)>> = BTreeMap::new();
+    /// The operations of each key that may have had an effect or a result.
+    fn keys(&self) -> BTreeMap<Option<&str>, Calls<'_>> {
+        let mut keys: BTreeMap<Option<&str>, Calls<'_>> = BTreeMap::new();
         for (index, call) in self.calls.iter().enumerate() {
             let is_read = matches!(call.action, Action::Read(_));
             if call.outcome == EntryKind::Ok || (call.outcome != EntryKind::Fail && !is_read) {
                 keys.entry(call.key.as_deref()).or_default().push((index, call));
             }
         }
+        keys
+    }
+
+    /// Checks the history. The verdict's position is an index into [`events`](Self::events), and the order has indices
+    /// into [`calls`](Self::calls). Of several keys, the earliest violation is reported.
+    pub fn linearize(&self) -> Linearization {
         let (has_appends, is_store) = (self.has_appends(), self.calls.iter().any(Call::is_of_store));
         let rank = |judgement: &Judgement| match *judgement {
             Judgement::Broken(position) => (0, position),
@@ -124,7 +141,8 @@ impl History {
         };
         let mut judgement = Judgement::Linearizable;
         let mut placed = BTreeMap::new();
-        for calls in keys.values() {
+        for calls in self.keys().values() {
+            let calls = &missing::without_dependent_results(calls);
             let (of_key, order) = match has_appends {
                 true => check(store_operations(calls, &self.initial), Access::of_store),
                 false => check(register_operations(calls, &self.initial, is_store), Access::of_register),
@@ -156,22 +174,22 @@ fn check<M: Model>(operations: Operations<M>, access: fn(&Operation<M>) -> Acces
 }
 
 fn operations<M: Model>(
-    calls: &[(usize, &Call)],
+    calls: &[(usize, Call)],
     initial: &Arc<str>,
     mut convert: impl FnMut(&Action) -> (M::Invocation, M::Response),
 ) -> Operations<M> {
     let (asked, response) = convert(&Action::Write(initial.clone()));
     let mut operations = vec![(None, Operation { asked, called: 0, returned: Some((response, 1)) })];
-    for &(index, call) in calls {
+    for (index, call) in calls {
         let (asked, response) = convert(&call.action);
         let returned =
             call.completed.filter(|_| call.outcome == EntryKind::Ok).map(|event| (response, position(event)));
-        operations.push((Some(index), Operation { asked, called: position(call.invoked), returned }));
+        operations.push((Some(*index), Operation { asked, called: position(call.invoked), returned }));
     }
     operations
 }
 
-fn store_operations(calls: &[(usize, &Call)], initial: &Arc<str>) -> Operations<TextStore> {
+fn store_operations(calls: &[(usize, Call)], initial: &Arc<str>) -> Operations<TextStore> {
     // Without its quotes; escapes can stay, because they concatenate like the characters that they stand for.
     let content = |value: &str| value.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).unwrap_or("").into();
     operations(calls, initial, |action| match action {
@@ -182,7 +200,7 @@ fn store_operations(calls: &[(usize, &Call)], initial: &Arc<str>) -> Operations<
     })
 }
 
-fn register_operations(calls: &[(usize, &Call)], initial: &Arc<str>, is_store: bool) -> Operations<CasRegister> {
+fn register_operations(calls: &[(usize, Call)], initial: &Arc<str>, is_store: bool) -> Operations<CasRegister> {
     let mut numbers: BTreeMap<Arc<str>, i64> = BTreeMap::new();
     let mut number = |value: &Arc<str>| {
         let next = numbers.len() as i64;

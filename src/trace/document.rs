@@ -12,14 +12,11 @@ const KEYS: [&str; 7] = ["#meta", "vars", "states", "loop", "counterexample", "s
 pub struct Document {
     /// The specification's name or path; may be empty.
     pub source: String,
-    pub about: String,
     /// The variables in the order of their columns.
     pub variables: Vec<String>,
     /// Whether every state must have all `variables`.
     pub requires_variables: bool,
     pub states: Vec<IndexedState>,
-    /// The text is only a list of objects, which need not be states.
-    pub is_bare_list: bool,
     pub status: Status,
     pub rows: RowSource,
     /// The tool's number of the state that follows the last one, in an infinite behaviour.
@@ -30,14 +27,24 @@ pub struct Document {
     pub others: usize,
     /// How many of those come before it.
     pub index: usize,
-    pub syntax: Syntax,
-    pub notices: Vec<String>,
+    pub format: Format,
+    /// The text ends with a state that lacks some variables.
+    pub is_cut_off: bool,
     /// The number that the tool gives to the first state.
     pub first_number: usize,
     /// The behaviour ends with a step of its own that changes nothing, for ever.
     pub ends_stuttering: bool,
-    /// The title of what the tool has found violated, and its report as a sentence, if the file has those.
+    /// The title of what the tool has found violated, and its error without a full stop, if the file has those.
     pub cause: Option<(&'static str, String)>,
+}
+
+impl Document {
+    /// The specification's name, without its folders.
+    pub fn name(&self) -> &str {
+        // The lab's own export has a scenario's title as its source, in which a slash separates no folders.
+        let is_path = self.source.rsplit_once('.').is_some_and(|(_, ending)| matches!(ending, "qnt" | "tla"));
+        self.source.rsplit(['/', '\\']).next().filter(|_| is_path).unwrap_or(&self.source)
+    }
 }
 
 #[derive(Debug, Default)]
@@ -46,19 +53,23 @@ pub struct IndexedState {
     pub at: usize,
     /// The action that led to it, if the format stores that outside the state.
     pub action: Option<String>,
-    /// The action's parameters, as sentences.
-    pub parameters: Vec<String>,
+    /// The action's parameters, each with its value as it is shown.
+    pub parameters: Vec<(String, String)>,
 }
 
-/// How a state is written.
+/// How a trace is written.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Syntax {
+pub enum Format {
     #[default]
-    Json,
-    /// `/\ x = 1 /\ y = 2`
-    TlaConjunction,
-    /// `[x |-> 1, y |-> 2]`
-    TlaRecord,
+    Itf,
+    /// TLC's states and actions as JSON.
+    TlcGraph,
+    /// Only a list of JSON objects, which need not be states.
+    BareList,
+    /// States like `/\ x = 1 /\ y = 2`.
+    TlcText,
+    /// States like `[x |-> 1, y |-> 2]`.
+    Toolbox,
 }
 
 /// What the recording tool says about the trace.

@@ -22,23 +22,23 @@ const COLUMNS: [(&str, &str); 6] = [
 
 pub fn read(text: &str) -> Result<Trace, TraceError> {
     let columns = COLUMNS.map(|(title, help)| TraceColumn { title: title.to_owned(), help: help.to_owned() });
-    let about = "The events that the nodes of etcd’s raft have logged.".to_owned();
-    let mut table = Trace::new("Trace of etcd’s raft".to_owned(), about, columns.into(), Vec::new());
+    let mut table = Trace::new("Trace of etcd’s raft".to_owned(), columns.into(), Vec::new());
     table.moments.push(TraceState { sentence: "Nothing has happened yet.".to_owned(), ..TraceState::default() });
     let (mut log, mut checker) = (Log::default(), Checker::default());
-    let omissions = log_lines::read(text, &mut |text, json, line| {
+    let read = log_lines::read(text, &mut |text, json, line| {
         let mut row_of = |id: &str, at: usize| log.row_of(id, &mut table).map_err(|why| TraceError::at(text, at, why));
         let mut event = EtcdEvent::read(text, json, line, &mut row_of)?;
         event.follow(log.last.get(&event.node));
         log.add(&event, &mut table).map_err(|why| TraceError::at(text, json.at, why))?;
         checker.see(&event, &table);
-        Ok(())
+        Ok(event.record(&table.rows))
     })?;
     if table.moments.len() == 1 {
         return Err(TraceError::at(text, 0, NOT_A_TRACE));
     }
-    table.notices.extend(omissions.foreign);
-    table.doubt = omissions.damaged;
+    table.notices.extend(read.foreign);
+    table.doubt = read.damaged;
+    table.kept = read.kept;
     checker.finish(&mut table);
     Ok(table)
 }

@@ -1,7 +1,7 @@
 //! One `TracingEvent` of etcd's raft (`state_trace.go`).
 
 use super::TraceError;
-use super::json::{Json, Value};
+use super::json::{Json, Value, quoted};
 
 /// The indices of the columns that show an event.
 pub const ROLE: u16 = 0;
@@ -86,6 +86,26 @@ impl EtcdEvent {
             is_loading: false,
             is_start: false,
         })
+    }
+
+    /// The event as a record of a log, with only the fields that are read. `ids` are those of the rows.
+    pub fn record(&self, ids: &[String]) -> String {
+        let Self { term, commit, role, length, .. } = self;
+        let id = |row: u16| &ids[usize::from(row)];
+        let (name, nid, vote) =
+            (quoted(&self.name), id(self.node), if self.vote.is_empty() { "0" } else { &self.vote });
+        let [new, old] = self.members.each_ref().map(|ids| Vec::from_iter(ids.iter().map(|id| quoted(id))).join(","));
+        let state = format!(r#"{{"term":{term},"vote":"{vote}","commit":{commit}}}"#);
+        let mut fields =
+            format!(r#""name":{name},"nid":"{nid}","state":{state},"role":"State{role:?}","log":{length}"#);
+        fields += &format!(r#","conf":[[{new}],[{old}]]"#);
+        if let Some(Message { kind, term, from, to, entries, log_term, index, commit, is_refusal }) = &self.message {
+            let (kind, from, to) = (quoted(kind), id(*from), id(*to));
+            fields +=
+                &format!(r#","msg":{{"type":{kind},"term":{term},"from":"{from}","to":"{to}","entries":{entries}"#);
+            fields += &format!(r#","logTerm":{log_term},"index":{index},"commit":{commit},"reject":{is_refusal}}}"#);
+        }
+        format!(r#"{{"event":{{{fields}}}}}"#)
     }
 
     /// Sets `is_loading` and `is_start`. `newRaft` logs `InitState` and `ApplyConfChange` before loading hard state.

@@ -30,7 +30,7 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
     let mut trace = table(&history).map_err(|message| at(1, message))?;
     trace.calls = history.calls.iter().map(client_call).collect();
     judge(&history, &mut trace);
-    trace.notices.extend(history.warnings);
+    trace.kept = history.kept;
     Ok(trace)
 }
 
@@ -69,7 +69,7 @@ fn table(history: &History) -> Result<Trace, String> {
     }
     let columns = COLUMNS.map(|(title, help)| TraceColumn { title: title.to_owned(), help: help.to_owned() });
     let about = format!("A client history of {} operations.", history.calls.len());
-    let mut trace = Trace::new("Client history".to_owned(), about.clone(), columns.into(), names);
+    let mut trace = Trace::new("Client history".to_owned(), columns.into(), names);
     if shares_row {
         trace.notices.push(format!("There are more than {ROWS_MAX} processes, so they share one row."));
     }

@@ -17,10 +17,6 @@ pub fn read(object: &Object<'_>) -> Result<Document, TraceError> {
     let is_lab_export = field("lab").is_some();
     Ok(Document {
         source: text("source").to_owned(),
-        about: match text("description").trim().trim_end_matches('.') {
-            "" => "States recorded as ITF.".to_owned(),
-            description => format!("{description}."),
-        },
         variables: object.variables()?,
         requires_variables: true,
         states: index_states(&mut require("states")?)?,

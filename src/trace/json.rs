@@ -107,6 +107,12 @@ impl<'t> Reader<'t> {
         self.parse(None)
     }
 
+    /// The text of the next value, which is not read.
+    pub fn raw(&self) -> Result<&'t str, TraceError> {
+        let raw = <&RawValue>::deserialize(&mut serde_json::Deserializer::from_str(&self.text[self.at..]));
+        raw.map(RawValue::get).map_err(|error| self.syntax_error(self.at, &error))
+    }
+
     /// Reads an object one field at a time. A value that `each` does not read is skipped.
     pub fn fields(&mut self, each: EachField<'_, 't>) -> Result<(), TraceError> {
         self.expect(Some(b'{'), "an object")?;
@@ -186,6 +192,11 @@ impl<'t> Reader<'t> {
         };
         Json { at: self.pass(raw), value }
     }
+}
+
+/// A text as a JSON string.
+pub fn quoted(text: &str) -> String {
+    serde_json::to_string(text).expect("a string always serializes")
 }
 
 /// Parses a decimal number as a person may type it, such as `-1.5e3`, `+007` or `.5`.

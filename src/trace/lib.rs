@@ -13,6 +13,7 @@
 //! - `states`, `expression`, `layout`: their states and values, and which of these are rows and columns
 //! - `etcd`, `log_lines`, `event`, `invariants`: logs of etcd's raft, and Raft's invariants on them
 //! - `history`: Jepsen's client histories
+//! - `kept`: a model checker's trace without what was skipped
 //! - `table`: the result, stored as changes
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
@@ -31,6 +32,7 @@ mod history;
 mod invariants;
 mod itf;
 mod json;
+mod kept;
 mod layout;
 mod log_lines;
 mod other_outputs;
@@ -166,7 +168,7 @@ fn read_supported(text: &str) -> Result<Trace, TraceError> {
     let is_log = || log_lines::has_event(text) || log_lines::is_reformatted(text);
     let document = match starts_like_json(text).then(|| document::read(text)) {
         // A specification may have variables that look like a log's event.
-        Some(Ok(document)) if !document.is_bare_list => document,
+        Some(Ok(document)) if document.format != document::Format::BareList => document,
         Some(document) if !is_log() => document?,
         _ => return etcd::read(text),
     };

@@ -5,12 +5,16 @@
 
 use super::TraceError;
 use super::json::{Json, Reader};
+use super::kept::OMITTED;
 
 /// After this many braces that start no valid JSON, the rest of a line is skipped.
 const ATTEMPTS_MAX: usize = 16;
+/// What is kept of an event that is cut off or invalid, so that it still leaves the invariants undecided.
+const DAMAGED: &str = "{\"event\": … ";
 
-/// Called with the text that an event's positions refer to, the event, and its line number.
-type EachEvent<'a> = &'a mut dyn FnMut(&str, &Json<'_>, u32) -> Result<(), TraceError>;
+/// Called with the text that an event's positions refer to, the event, and its line number. Returns the record that is
+/// kept of it.
+type EachEvent<'a> = &'a mut dyn FnMut(&str, &Json<'_>, u32) -> Result<String, TraceError>;
 
 /// Whether some line looks like an event, and is not a script's comment. `isTrace` in the page has the same rule.
 pub fn has_event(text: &str) -> bool {
@@ -20,34 +24,41 @@ pub fn has_event(text: &str) -> bool {
     text.lines().filter_map(|line| line.split_once('{')).any(is_event)
 }
 
-/// What was not read, as sentences.
-pub struct Omissions {
-    /// The lines that have no event.
+/// What was read, and what was not.
+pub struct Reading {
+    /// The records of the events, each in its line.
+    pub kept: String,
+    /// The lines that have no event, as a sentence.
     pub foreign: Option<String>,
     /// Those that may have had one.
     pub damaged: Option<String>,
 }
 
 /// Calls `each` for every event.
-pub fn read(text: &str, each: EachEvent<'_>) -> Result<Omissions, TraceError> {
+pub fn read(text: &str, each: EachEvent<'_>) -> Result<Reading, TraceError> {
     if !has_event(text) && is_reformatted(text) {
         return read_reformatted(text, each);
     }
     let (mut foreign, mut damaged) = (Skipped::default(), Skipped::default());
-    let mut cut_off = None;
+    let (mut cut_off, mut kept) = (None, Kept::default());
     let mut lines = (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()).peekable();
     while let Some((number, line)) = lines.next() {
-        let (has_event, is_invalid) = read_line(line, number, each)?;
+        let (records, is_invalid) = read_line(line, number, each)?;
+        let has_event = !records.is_empty();
         if is_invalid && !has_event && lines.peek().is_none() && line.contains("{\"") {
             cut_off = Some(format!("The last line ({number}) is cut off, and was skipped."));
+            kept.add(number, DAMAGED);
         } else if is_invalid && line.matches("\"event\":").count() > usize::from(has_event) {
             damaged.add(number);
+            kept.add(number, DAMAGED);
         } else if !has_event {
             foreign.add(number);
+            kept.add(number, OMITTED);
         }
+        kept.add(number, &records);
     }
     let damaged = damaged.notice("with an event that is cut off or invalid JSON");
-    Ok(Omissions { foreign: foreign.notice("without a trace event"), damaged: damaged.or(cut_off) })
+    Ok(Reading { kept: kept.text, foreign: foreign.notice("without a trace event"), damaged: damaged.or(cut_off) })
 }
 
 /// Whether a text is a log whose records span several lines, as after `jq .` or `jq -s .`.
@@ -67,24 +78,25 @@ fn records(text: &str) -> impl Iterator<Item = Result<Json<'_>, TraceError>> {
     })
 }
 
-fn read_reformatted(text: &str, each: EachEvent<'_>) -> Result<Omissions, TraceError> {
+fn read_reformatted(text: &str, each: EachEvent<'_>) -> Result<Reading, TraceError> {
     let (mut foreign, mut counted, mut line) = (Skipped::default(), 0, 1);
+    let mut kept = Kept::default();
     for record in records(text) {
         let record = record?;
         line += text[counted..record.at].matches('\n').count() as u32;
         counted = record.at;
         match event_of(&record) {
-            Some(event) => each(text, event, line)?,
+            Some(event) => kept.add(line, &each(text, event, line)?),
             None => foreign.add(line),
         }
     }
-    Ok(Omissions { foreign: foreign.notice("starting a record without a trace event"), damaged: None })
+    Ok(Reading { kept: kept.text, foreign: foreign.notice("starting a record without a trace event"), damaged: None })
 }
 
-/// Returns whether the line has an event, and whether it has invalid JSON. It can have both: a restarted program
+/// Returns what is kept of the line's events, and whether it has invalid JSON. It can have both: a restarted program
 /// appends to the line that its crash cut off.
-fn read_line(line: &str, number: u32, each: EachEvent<'_>) -> Result<(bool, bool), TraceError> {
-    let (mut at, mut failures, mut has_event) = (0, 0, false);
+fn read_line(line: &str, number: u32, each: EachEvent<'_>) -> Result<(String, bool), TraceError> {
+    let (mut at, mut failures, mut records) = (0, 0, String::new());
     while let Some(skip) = line[at..].find('{').filter(|_| failures < ATTEMPTS_MAX) {
         let (prefix, rest) = line.split_at(at + skip);
         let mut reader = Reader::new(rest);
@@ -95,15 +107,14 @@ fn read_line(line: &str, number: u32, each: EachEvent<'_>) -> Result<(bool, bool
         };
         at = prefix.len() + reader.peek().0;
         if let Some(event) = event_of(&record) {
-            has_event = true;
-            each(rest, event, number).map_err(|error| TraceError {
+            records += &each(rest, event, number).map_err(|error| TraceError {
                 line: number,
                 column: error.column.saturating_add(prefix.chars().count() as u32),
                 ..error
             })?;
         }
     }
-    Ok((has_event, failures > 0))
+    Ok((records, failures > 0))
 }
 
 /// etcd's example logger tags its records. Without a tag, an event is recognised by its node id.
@@ -111,6 +122,24 @@ fn event_of<'j, 't>(record: &'j Json<'t>) -> Option<&'j Json<'t>> {
     let event = record.field("event")?;
     let is_ours = record.field("tag").map_or(event.field("nid").is_some(), |tag| tag.text() == Some("trace"));
     is_ours.then_some(event)
+}
+
+#[derive(Default)]
+struct Kept {
+    text: String,
+    line_ends: u32,
+}
+
+impl Kept {
+    fn add(&mut self, line: u32, text: &str) {
+        // HTML drops an empty first line.
+        if self.text.is_empty() && line > 1 {
+            self.text.push(' ');
+        }
+        self.text += &"\n".repeat((line - 1 - self.line_ends) as usize);
+        self.text += text;
+        self.line_ends = line - 1;
+    }
 }
 
 #[derive(Default)]

@@ -7,12 +7,12 @@ use std::borrow::Cow;
 
 use consensus_lab_api::view::list_of;
 
-use super::document::{Document, IndexedState, Status, Syntax};
+use super::document::{Document, Format, IndexedState, Status};
 use super::expression::Expression;
 use super::json::{Reader, Value};
 use super::layout::{Destination, Layout, Shape, plan, too_many};
 use super::table::{CellValue, CheckedProperty, Trace, TraceState, Violation};
-use super::{COLUMNS_MAX, ROWS_MAX, TraceError, UNTITLED, tla, toolbox};
+use super::{COLUMNS_MAX, ROWS_MAX, TraceError, UNTITLED, kept, tla, toolbox};
 use crate::collections::SortedSet;
 
 /// The variables in which tools record the action that led to a state.
@@ -42,7 +42,7 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
     shapes.sort_by_key(|(name, _)| order(name));
     let layout = plan(&shapes, document.rows).map_err(|message| TraceError::at(text, 0, message))?;
 
-    let mut trace = Trace::new(title(document), document.about.clone(), layout.columns.clone(), layout.rows.clone());
+    let mut trace = Trace::new(title(document), layout.columns.clone(), layout.rows.clone());
     for (number, indexed) in states.iter().enumerate() {
         let state = parse(text, document, indexed)?;
         let error = |message: String| TraceError::at(text, indexed.at, message);
@@ -51,7 +51,8 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
         }
         fill(&mut trace, &layout, &state).map_err(error)?;
         let taken = action.and_then(|action| value_of(&state, action)).map(ToString::to_string);
-        let reasons = indexed.parameters.iter().cloned().chain(picks(&state)).collect();
+        let parameters = indexed.parameters.iter().map(|(name, value)| format!("{name} is {value}."));
+        let reasons = parameters.chain(picks(&state)).collect();
         trace.moments[number] = describe_step(&trace, document, indexed.action.clone().or(taken), reasons);
     }
     if is_stuck || document.ends_stuttering {
@@ -64,14 +65,15 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
         let names = list_of(&layout.oversized);
         trace.notices.push(format!("A table has at most {ROWS_MAX} rows, so the keys of {names} share one row."));
     }
+    trace.kept = kept::text(text, document)?;
     Ok(trace)
 }
 
 fn parse<'t>(text: &'t str, document: &Document, indexed: &IndexedState) -> Result<State<'t>, TraceError> {
-    match document.syntax {
-        Syntax::TlaConjunction => return tla::read_state(text, indexed.at).map(|(state, _)| state),
-        Syntax::TlaRecord => return tla::read_record(text, indexed.at),
-        Syntax::Json => {}
+    match document.format {
+        Format::TlcText => return tla::read_state(text, indexed.at).map(|(state, _)| state),
+        Format::Toolbox => return tla::read_record(text, indexed.at),
+        Format::Itf | Format::TlcGraph | Format::BareList => {}
     }
     let mut reader = Reader::starting_at(text, indexed.at);
     let Value::Record(fields) = reader.value()?.value else {
@@ -229,7 +231,11 @@ fn picks(state: &State<'_>) -> Vec<String> {
 /// The lab cannot evaluate a specification's properties, so it reports what the recording tool says.
 fn add_verdict(trace: &mut Trace, document: &Document) {
     const HELP: &str = "What the tool that recorded the trace checked.";
-    trace.notices.extend(document.notices.iter().cloned());
+    let cause = document.cause.as_ref().map(|(title, error)| (*title, format!("TLC reports: {error}.")));
+    trace.notices.extend(cause.as_ref().map(|(_, report)| report.clone()));
+    if document.is_cut_off {
+        trace.notices.push("The last state lacks some variables. The text may be cut off.".to_owned());
+    }
     if document.first_number > super::tlc::FIRST_NUMBER {
         trace.notices.push(format!("This is an excerpt: it begins at state {}.", document.first_number));
     }
@@ -266,16 +272,14 @@ fn add_verdict(trace: &mut Trace, document: &Document) {
         Status::Violation => ("Invariant", "The tool reports a violation in this state."),
         Status::Failed => ("Test", "The tool reports that the run fails here."),
     };
-    let (title, message) = document.cause.as_ref().map_or((title, message), |(title, message)| (title, message));
+    let (title, message) = cause.unwrap_or_else(|| (title, message.to_owned()));
     let moment = trace.moments.len() - 1;
     trace.moments[moment].mark = "failure";
-    let violation = Some(Violation { moment, message: message.to_owned(), cells: Vec::new() });
+    let violation = Some(Violation { moment, message, cells: Vec::new() });
     trace.properties.push(CheckedProperty { id: "invariant", title, help: HELP, violation });
 }
 
 fn title(document: &Document) -> String {
-    // The lab's own export has a scenario's title as its source, in which a slash separates no folders.
-    let is_path = document.source.rsplit_once('.').is_some_and(|(_, ending)| matches!(ending, "qnt" | "tla"));
-    let name = document.source.rsplit(['/', '\\']).next().filter(|_| is_path).unwrap_or(&document.source);
+    let name = document.name();
     if name.is_empty() { UNTITLED.to_owned() } else { format!("Trace of {name}") }
 }

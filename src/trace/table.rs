@@ -10,8 +10,9 @@ use super::{CHANGES_MAX, STATES_MAX, TEXT_BYTES_MAX};
 pub struct Trace {
     /// The title.
     pub title: String,
-    /// A one-sentence description of its origin.
-    pub about: String,
+    /// The text without the lines and fields that its reader has skipped, which may be private. It reads as the same
+    /// table, so links and figures carry this and never the file. Frames that are added later are not in it.
+    pub kept: String,
     /// Notices for the user, such as skipped lines.
     pub notices: Vec<String>,
     /// The columns of the table.
@@ -125,9 +126,9 @@ pub struct Violation {
 
 impl Trace {
     /// A table without states.
-    pub(super) fn new(title: String, about: String, columns: Vec<TraceColumn>, rows: Vec<String>) -> Self {
+    pub(super) fn new(title: String, columns: Vec<TraceColumn>, rows: Vec<String>) -> Self {
         let cells = vec![Vec::new(); rows.len()];
-        Self { title, about, columns, rows, cells, ..Self::default() }
+        Self { title, columns, rows, cells, ..Self::default() }
     }
 
     /// Adds a row and returns its index.

@@ -9,7 +9,7 @@
 use std::ops::Range;
 
 use super::TraceError;
-use super::document::{Document, IndexedState, Object, Status, index_states};
+use super::document::{Document, Format, IndexedState, Object, Status, index_states};
 use super::expression::Expression;
 use super::json::{Json, Reader, Value};
 use super::layout::RowSource;
@@ -28,7 +28,7 @@ pub fn read(outer: &Object<'_>) -> Result<Document, TraceError> {
         variables: outer.variables()?,
         status: Status::Violation,
         first_number: FIRST_NUMBER,
-        ..recorded_by_tlc()
+        ..recorded_by_tlc(Format::TlcGraph)
     };
 
     // The states are a set, so only their numbers give their order.
@@ -55,11 +55,11 @@ pub fn read_states(text: &str, states: Vec<IndexedState>) -> Result<Document, Tr
     {
         variables.extend(fields.into_iter().map(|(name, _)| name.into_owned()).filter(|name| !name.starts_with('#')));
     }
-    Ok(Document { variables, requires_variables: true, states, is_bare_list: true, ..recorded_by_tlc() })
+    Ok(Document { variables, requires_variables: true, states, ..recorded_by_tlc(Format::BareList) })
 }
 
-pub fn recorded_by_tlc() -> Document {
-    Document { about: "States recorded by TLC.".to_owned(), rows: RowSource::Records, ..Document::default() }
+pub fn recorded_by_tlc(format: Format) -> Document {
+    Document { format, rows: RowSource::Records, ..Document::default() }
 }
 
 /// Reads `[number, STATE]`, and returns the state's index from 0 and its position.
@@ -98,7 +98,7 @@ fn read_edge(text: &str, at: usize, document: &mut Document) -> Result<(), Trace
     state.action = name;
     if let Some(Value::Record(parameters)) = action.field("context").map(|context| &context.value) {
         for (name, value) in parameters {
-            state.parameters.push(format!("{name} is {}.", Expression::read(&reader, value.clone())?));
+            state.parameters.push((name.to_string(), Expression::read(&reader, value.clone())?.to_string()));
         }
     }
     Ok(())

@@ -12,7 +12,7 @@
 //! Back to state 1: <Reset line 13, col 5 to line 14, col 9 of module Vote>
 //! ```
 
-use super::document::{Document, IndexedState, Status, Syntax};
+use super::document::{Document, Format, IndexedState, Status};
 use super::tla::read_state;
 use super::tlc::{EXCERPT_STARTS, FIRST_NUMBER, recorded_by_tlc};
 use super::{STATES_MAX, TraceError};
@@ -92,23 +92,16 @@ fn is_word(text: &str) -> bool {
 
 /// Indexes the first behaviour in the text.
 pub fn read(text: &str) -> Result<Document, TraceError> {
-    let document = Document {
-        status: Status::Violation,
-        syntax: Syntax::TlaConjunction,
-        first_number: FIRST_NUMBER,
-        ..recorded_by_tlc()
-    };
+    let document =
+        Document { status: Status::Violation, first_number: FIRST_NUMBER, ..recorded_by_tlc(Format::TlcText) };
     let mut reader = Reader { text, next: 0, document, variables: Vec::new(), is_over: false };
     while reader.next < text.len() {
         reader.read_line()?;
     }
     let mut document = reader.document;
     let start = document.states.first().map_or(0, |state| state.at);
-    if let Some(error) = last_error(&text[..start]) {
-        let report = format!("TLC reports: {}.", error.trim_end_matches([':', '.']));
-        document.notices.insert(0, report.clone());
-        document.cause = Some((title_of(&error), report));
-    }
+    let cause = |error: String| (title_of(&error), error.trim_end_matches([':', '.']).to_owned());
+    document.cause = last_error(&text[..start]).map(cause);
     Ok(document)
 }
 
@@ -203,9 +196,7 @@ impl Reader<'_> {
             return Err(TraceError::at(self.text, self.next, message));
         }
         // With `-difftrace` a state has only the variables that changed, but then TLC's summary follows.
-        if state.len() < self.variables.len() && self.text[end..].trim_start().is_empty() {
-            self.document.notices.push("The last state lacks some variables. The text may be cut off.".to_owned());
-        }
+        self.document.is_cut_off = state.len() < self.variables.len() && self.text[end..].trim_start().is_empty();
         Ok(())
     }
 

@@ -4,7 +4,7 @@
 //! << [_TEAction |-> [position |-> 1, name |-> "Initial predicate", location |-> "Unknown location"], n |-> 0], … >>
 //! ```
 
-use super::document::{Document, IndexedState, Status, Syntax};
+use super::document::{Document, Format, IndexedState, Status};
 use super::expression::Expression;
 use super::tla::{Fields, read_records};
 use super::tlc::{EXCERPT_STARTS, FIRST_NUMBER, recorded_by_tlc};
@@ -18,7 +18,7 @@ pub fn is_export(text: &str) -> bool {
 }
 
 pub fn read(text: &str) -> Result<Document, TraceError> {
-    let mut document = Document { syntax: Syntax::TlaRecord, first_number: FIRST_NUMBER, ..recorded_by_tlc() };
+    let mut document = Document { first_number: FIRST_NUMBER, ..recorded_by_tlc(Format::Toolbox) };
     read_records(text, |at, state| add_state(&mut document, at, &state).map_err(|why| TraceError::at(text, at, why)))?;
     Ok(document)
 }

@@ -57,7 +57,7 @@ pub fn figure(text: &str, options: &FigureOptions) -> Result<Figure, FigureError
         Some(frame) => format!("✗ fails at frame {frame} of {}", status.frames),
         None => format!("{} recorded", count_of(status.frames as u64, "frame")),
     };
-    text.clone_into(&mut setup.script);
+    setup.script = lab.script();
     if setup.title == UNTITLED {
         setup.title.clear();
     }

@@ -125,8 +125,7 @@ fn is_empty_object(text: &str) -> bool {
 }
 
 pub fn read(text: &str) -> Result<Trace, TraceError> {
-    let about = "The frames that a program has written.".to_owned();
-    let mut trace = Trace::new(UNTITLED.to_owned(), about, Vec::new(), Vec::new());
+    let mut trace = Trace::new(UNTITLED.to_owned(), Vec::new(), Vec::new());
     trace.network = Some(Network::default());
     trace.moments.push(TraceState::default());
     trace.properties.push(CheckedProperty {
@@ -135,7 +134,10 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
         help: "The program that has written the frames decides which of them fail.",
         violation: None,
     });
-    trace.add_frames(text, 0).map(|()| trace)
+    trace.add_frames(text, 0)?;
+    // Nothing is skipped here: an unknown line or field is an error.
+    text.clone_into(&mut trace.kept);
+    Ok(trace)
 }
 
 impl Trace {

@@ -3,8 +3,9 @@ use proptest::prelude::*;
 use crate::{FRAMES_MAX, Trace, read};
 
 fn frames(text: &str) -> Trace {
-    let trace = read(text).unwrap_or_else(|error| panic!("{text}: {error}"));
+    let mut trace = read(text).unwrap_or_else(|error| panic!("{text}: {error}"));
     assert!(trace.network.is_some(), "{text} is read as another format");
+    trace.kept.clear();
     trace
 }
 

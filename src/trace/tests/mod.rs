@@ -6,6 +6,7 @@ use super::*;
 
 mod formats;
 mod invariants;
+mod kept;
 
 const ETCD: &str = include_str!("../../../tests/data/traces/raft-election.ndjson");
 
@@ -222,8 +223,9 @@ proptest! {
         let at = at % text.len();
         let (before, after) = (&text[..at], &text[(at + cut).min(text.len())..]);
         let damaged: String = before.iter().copied().chain(put.chars()).chain(after.iter().copied()).collect();
-        if let Err(error) = read(&damaged) {
-            prop_assert!(error.line as usize <= damaged.lines().count() + 1 && !error.message.is_empty());
+        match read(&damaged) {
+            Ok(trace) => kept::assert_reads_alike(trace),
+            Err(error) => prop_assert!(error.line as usize <= damaged.lines().count() + 1 && !error.message.is_empty()),
         }
     }
 }

@@ -39,7 +39,7 @@ const NOTICES_MAX: usize = 20;
 /// # Errors
 /// The text is not a trace, or is too large.
 pub fn open(text: &str) -> Result<Box<dyn Lab>, Diagnostic> {
-    Ok(Box::new(TraceLab::new(trace::read(text).map_err(diagnostic)?, text)))
+    Ok(Box::new(TraceLab::new(trace::read(text).map_err(diagnostic)?)))
 }
 
 fn diagnostic(TraceError { message, line, column }: TraceError) -> Diagnostic {
@@ -48,6 +48,7 @@ fn diagnostic(TraceError { message, line, column }: TraceError) -> Diagnostic {
 
 struct TraceLab {
     trace: Trace,
+    /// What the reader has kept of the file, and the frames that were added since. The file itself never leaves the lab.
     text: String,
     columns: Vec<ColumnInfo>,
     /// The ids of the columns in which no cell has changed, except with its node's start or end.
@@ -88,11 +89,11 @@ fn intern(name: &str) -> &'static str {
 }
 
 impl TraceLab {
-    fn new(trace: Trace, text: &str) -> Self {
+    fn new(mut trace: Trace) -> Self {
         let mut lab = Self {
             notices: trace.notices.iter().chain(&trace.doubt).cloned().collect(),
+            text: std::mem::take(&mut trace.kept),
             trace,
-            text: text.to_owned(),
             columns: Vec::new(),
             constant_columns: Vec::new(),
             kinds: Vec::new(),
