@@ -41,7 +41,7 @@ use std::process::ExitCode;
 use clap::{CommandFactory, FromArgMatches, Parser};
 use consensus_lab_api::registry::Registry;
 use consensus_lab_engine::lab::VERSION;
-use consensus_lab_host::{lanes, output, system};
+use consensus_lab_host::{lanes, output, system, whole_file};
 
 pub use bundler::bundle;
 use consensus_lab_host::CallError;

@@ -3,7 +3,7 @@
 //! It replaces only an empty file or [output of the same kind](OutputKind), never one of its inputs, and never a saved
 //! failure by a result that has none. A file is written whole, when the command has ended.
 
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, OpenOptions};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
@@ -11,6 +11,7 @@ use super::files::{FILES_MAX, read_text};
 use super::output::{Escaping, print_error};
 use super::output_kind::OutputKind;
 use super::system::{cannot_write, ignore_terminal, is_same_file, portable, shown};
+use super::whole_file::{self, Existing, is_stream};
 use super::{CallError, Status};
 
 /// `--output FILE`, for the commands that print a file's contents. The `>` of Windows PowerShell re-encodes text.
@@ -32,56 +33,60 @@ impl OutputOption {
 pub struct OutputFile {
     path: PathBuf,
     kind: OutputKind,
-    has_failure: bool,
 }
 
 impl OutputFile {
     /// Checks a file before the work begins. It changes nothing, because under WASI every lane gets here.
     pub fn claim(path: &Path, kind: OutputKind, inputs: &[PathBuf]) -> Result<Self, CallError> {
-        Self::claim_for(path, kind, inputs, "")
-    }
-
-    /// Writes a text that is already known. A file that has this very text loses nothing, whoever wrote it.
-    pub fn replace(path: &Path, kind: OutputKind, inputs: &[PathBuf], text: &str) -> Result<(), CallError> {
-        Self::claim_for(path, kind, inputs, text)?.write(text)
-    }
-
-    fn claim_for(path: &Path, kind: OutputKind, inputs: &[PathBuf], text: &str) -> Result<Self, CallError> {
-        check_writable(path).map_err(|error| CallError::Usage(cannot_write(path, &error)))?;
-        let mut file = Self { path: path.to_owned(), kind, has_failure: false };
-        if !path.is_file() {
-            return Ok(file);
-        }
-        let name = shown(path);
-        if inputs.iter().any(|input| input.is_file() && is_same_file(input, path)) {
-            return Err(CallError::Usage(format!("{name} is also an input. Name another file for the output.")));
-        }
-        match read_text(path) {
-            Ok(old) if old.trim().is_empty() || old == text.replace("\r\n", "\n") => {}
-            Ok(old) if kind.describes(&old) => file.has_failure = kind.has_failure(&old),
-            _ => {
-                let what = kind.name();
-                return Err(CallError::Usage(format!(
-                    "{name} exists, and is not {what}. Name another file for the output, or delete this one."
-                )));
-            }
-        }
+        let file = Self::named(path, kind, inputs)?;
+        file.earlier_output("")?;
         Ok(file)
     }
 
+    /// Writes a text that is already known.
+    pub fn replace(path: &Path, kind: OutputKind, inputs: &[PathBuf], text: &str) -> Result<(), CallError> {
+        Self::named(path, kind, inputs)?.write(text)
+    }
+
+    fn named(path: &Path, kind: OutputKind, inputs: &[PathBuf]) -> Result<Self, CallError> {
+        check_writable(path).map_err(|error| CallError::Usage(cannot_write(path, &error)))?;
+        if inputs.iter().any(|input| input.is_file() && is_same_file(input, path)) {
+            let name = shown(path);
+            return Err(CallError::Usage(format!("{name} is also an input. Name another file for the output.")));
+        }
+        Ok(Self { path: path.to_owned(), kind })
+    }
+
+    /// What `text` would replace, which may be nothing. A file that has this very text loses nothing, whoever wrote it.
+    fn earlier_output(&self, text: &str) -> Result<String, CallError> {
+        if !self.path.is_file() || is_stream(&self.path) {
+            return Ok(String::new());
+        }
+        let is_own =
+            |old: &String| old.trim().is_empty() || *old == text.replace("\r\n", "\n") || self.kind.describes(old);
+        read_text(&self.path).ok().filter(is_own).ok_or_else(|| {
+            let (name, what) = (shown(&self.path), self.kind.name());
+            CallError::Usage(format!(
+                "{name} exists, and is not {what}, or has been edited. Name another file for the output, or delete this one."
+            ))
+        })
+    }
+
+    /// Checks the file again, because it may have changed during the work.
     pub fn write(&self, text: &str) -> Result<(), CallError> {
-        if self.would_lose_failure(text) {
+        if self.would_lose_failure(text)? {
             return Err(CallError::Usage(format!(
                 "{} has a failure and this result has none, so it stays as it was. Name another file, or delete it.",
                 shown(&self.path)
             )));
         }
-        fs::write(&self.path, self.kind.signed(text))
+        let text = if is_stream(&self.path) { text.to_owned() } else { self.kind.signed(text) };
+        whole_file::write(&self.path, text.as_bytes(), Existing::Replace)
             .map_err(|error| CallError::Usage(cannot_write(&self.path, &error)))
     }
 
-    fn would_lose_failure(&self, text: &str) -> bool {
-        self.has_failure && !self.kind.has_failure(text)
+    fn would_lose_failure(&self, text: &str) -> Result<bool, CallError> {
+        Ok(self.kind.has_failure(&self.earlier_output(text)?) && !self.kind.has_failure(text))
     }
 
     /// Runs a command, and writes its output into the file. What does not get there goes to `out`.
@@ -95,7 +100,7 @@ impl OutputFile {
         let done = command(&mut Escaping(&mut bytes));
         let text = String::from_utf8_lossy(&bytes);
         // The status of `find` says already that there is no result.
-        if self.kind == OutputKind::Search && done.is_ok() && self.would_lose_failure(&text) {
+        if self.kind == OutputKind::Search && done.is_ok() && self.would_lose_failure(&text).unwrap_or(false) {
             out.write_all(&bytes)?;
             print_error(&format!("Nothing was found, so {} stays as it was.", shown(&self.path)));
             return done;
@@ -124,11 +129,10 @@ pub fn add_to_folder(folder: &Path, name: impl Fn(usize) -> String, script: &str
     fs::create_dir_all(portable(folder))?;
     for number in 1..=FILES_MAX {
         let path = folder.join(name(number));
-        match File::create_new(&path) {
+        match whole_file::write(&path, script.as_bytes(), Existing::Refuse) {
             Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
-            Err(_) if read_text(&path).is_ok_and(|old| old == script) => return Ok(path),
-            Err(_) => {}
-            Ok(mut file) => return file.write_all(script.as_bytes()).map(|()| path),
+            Err(_) if !read_text(&path).is_ok_and(|old| old == script) => {}
+            _ => return Ok(path),
         }
     }
     Err(ErrorKind::AlreadyExists.into())

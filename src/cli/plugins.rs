@@ -1,6 +1,5 @@
 //! The option `--plugin` and the command `new`. The program that embeds the command line supplies the loader.
 
-use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -8,6 +7,7 @@ use clap::{Arg, ArgAction, ArgMatches};
 use consensus_lab_api::registry::Registry;
 
 use super::system::cannot_write;
+use super::whole_file::{self, Existing};
 use super::{CallError, Status};
 
 const OPTION: &str = "plugin";
@@ -145,8 +145,7 @@ impl New {
         }
         let file = format!("{}.js", self.name);
         let source = plugins.starter(name).ok_or_else(|| CallError::Usage(UNSUPPORTED.to_owned()))?;
-        let created = OpenOptions::new().write(true).create_new(true).open(&file);
-        let written = created.and_then(|mut created| created.write_all(source.as_bytes()));
+        let written = whole_file::write(Path::new(&file), source.as_bytes(), Existing::Refuse);
         written.map_err(|error| CallError::Usage(cannot_write(Path::new(&file), &error)))?;
         writeln!(out, "Wrote {file}. Test it now, and after each edit: consensus-lab test {file}")?;
         writeln!(

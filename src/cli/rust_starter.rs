@@ -1,12 +1,13 @@
 //! `new --rust`: a crate with a working protocol and a copy of the SDK.
 
 use std::fs;
-use std::io::Write;
+use std::io::{self, Write};
 use std::path::Path;
 
 use consensus_lab_sdk::STARTER_SOURCES;
 
 use super::system::cannot_write;
+use super::whole_file::{self, Existing};
 use super::{CallError, Status};
 
 const SDK_MANIFEST: &str = concat!(
@@ -48,18 +49,27 @@ serde = { version = "1", features = ["derive"] }
 strip = true
 "#;
 
-/// Writes the crate into a new folder with the protocol's name.
+/// Writes the crate into a folder with the protocol's name. That may only have what a failed attempt has left.
 pub(crate) fn write(name: &str, out: &mut dyn Write) -> Result<Status, CallError> {
     let failed = |path: &Path, error| CallError::Usage(cannot_write(path, &error));
     let folder = Path::new(name);
-    for folder in [folder, &folder.join("src"), &folder.join("sdk")] {
-        fs::create_dir(folder).map_err(|error| failed(folder, error))?;
+    // The manifest is last, so a folder that has it is finished.
+    let others = [("sdk/Cargo.toml", SDK_MANIFEST), (".gitignore", "/target\n"), ("Cargo.toml", MANIFEST)];
+    let is_left = |entry: fs::DirEntry| {
+        entry.file_name().to_str().is_some_and(|it| ["src", "sdk"].contains(&it) || it.starts_with('.'))
+    };
+    if !fs::read_dir(folder).into_iter().flatten().flatten().all(is_left) {
+        return Err(failed(folder, io::Error::other("it exists, and has other files")));
     }
-    let others = [("Cargo.toml", MANIFEST), ("sdk/Cargo.toml", SDK_MANIFEST), (".gitignore", "/target\n")];
+    for part in ["src", "sdk"] {
+        fs::create_dir_all(folder.join(part)).map_err(|error| failed(folder, error))?;
+    }
     for (file, text) in STARTER_SOURCES.into_iter().chain(others) {
         let file = folder.join(file);
         let text = text.replacen(r#""name": "mine""#, &format!(r#""name": "{name}""#), 1);
-        fs::write(&file, text).map_err(|error| failed(&file, error))?;
+        if !fs::read_to_string(&file).is_ok_and(|old| old == text) {
+            whole_file::write(&file, text.as_bytes(), Existing::Refuse).map_err(|error| failed(&file, error))?;
+        }
     }
     writeln!(
         out,

@@ -12,8 +12,9 @@ use crate::play::{Record, Signature, Stage, Violation, replay, with_param};
 use crate::scope::Part;
 use crate::sources::SOURCES;
 use crate::trace::Trace;
-use consensus_lab_host::system::{cannot_read, cannot_write, shown, write_with_folders};
+use consensus_lab_host::system::{cannot_read, cannot_write, shown};
 use consensus_lab_host::to_json;
+use consensus_lab_host::whole_file::write_with_folders;
 
 /// The format of `failure.json`. Version 1 has no sources, `failed` or `signature`. Up to version 2,
 /// the line in those two may be that of a hint, and up to version 3 there is no `adapter`.
@@ -124,9 +125,9 @@ fn with_cause_marked(stage: Stage<'_>, script: &str, record: &Record) -> String 
     if is_same { marked } else { script.to_owned() }
 }
 
-/// The numbers of a solution's failures, the latest first.
+/// The numbers of a solution's failures, the latest first. The facts are written last, so a folder without them has none.
 pub fn numbers(work: &Path) -> Vec<u32> {
-    let entries = fs::read_dir(work).into_iter().flatten().flatten();
+    let entries = fs::read_dir(work).into_iter().flatten().flatten().filter(|it| it.path().join(FACTS).exists());
     let mut all: Vec<u32> =
         entries.filter_map(|it| it.file_name().to_str()?.strip_prefix("failure-")?.parse().ok()).collect();
     all.sort_by(|one, other| other.cmp(one));

@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 use crate::Go;
 use crate::scope::Part;
 use consensus_lab_host::process::{self, Program};
-use consensus_lab_host::system::{cannot_write, write_with_folders};
+use consensus_lab_host::system::cannot_write;
+use consensus_lab_host::whole_file::write_with_folders;
 
 /// Windows needs the extension, and no other system minds it.
 const TOOL: &str = "prepare.exe";

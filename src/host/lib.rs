@@ -12,6 +12,7 @@ pub mod page;
 pub mod process;
 pub mod progress;
 pub mod system;
+pub mod whole_file;
 
 pub use error::CallError;
 

@@ -1,7 +1,6 @@
 //! What differs between the native program and the WASI build that the npm package runs: Ctrl-C, the working
 //! directory, paths, the terminal's size and the text of file errors. `src/npm/wasi.js` is the host of the WASI build.
 
-use std::fs;
 use std::io::{self, ErrorKind, IsTerminal};
 use std::path::{Path, PathBuf};
 #[cfg(not(target_arch = "wasm32"))]
@@ -101,14 +100,6 @@ pub fn shown(path: &Path) -> String {
     let text = path.to_string_lossy();
     // WASI adds a slash even to a folder that ends in a backslash.
     if is_windows() && text.contains('\\') { text.replace(r"\/", "/").replace('/', r"\") } else { text.into_owned() }
-}
-
-/// Writes a file, and creates the folders above it that are missing.
-pub fn write_with_folders(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
-    if let Some(folder) = portable(path).parent() {
-        fs::create_dir_all(folder)?;
-    }
-    fs::write(path, contents)
 }
 
 /// Whether two paths lead to the same existing file.

@@ -1,10 +1,11 @@
 // `consensus-lab compress`: writes `.br` and `.gz` copies, for servers that serve precompressed files.
 
-import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, brotliDecompressSync, constants, gunzipSync, gzip } from 'node:zlib';
 import { UsageError } from './usage-error.js';
+import { writeWhole } from './whole-file.js';
 
 const USAGE = `Usage: consensus-lab compress FOLDER
 
@@ -27,8 +28,14 @@ export async function compressFile(file) {
     promisify(brotliCompress)(bytes, { params }),
     promisify(gzip)(bytes, { level: 9 }),
   ]);
-  writeFileSync(`${file}.br`, brotli);
-  writeFileSync(`${file}.gz`, zipped);
+  writeWhole(`${file}.gz`, zipped);
+  try {
+    writeWhole(`${file}.br`, brotli);
+  } catch (error) {
+    // Copies that differ from each other would count as a user's.
+    for (const copy of [`${file}.br`, `${file}.gz`]) rmSync(copy, { force: true });
+    throw error;
+  }
 }
 
 /** The most that a copy may unpack to. */

@@ -55,12 +55,13 @@ const memory = () => /** @type {WebAssembly.Memory} */ (instance.exports['memory
 /** @type {WebAssembly.Instance} */
 const instance = new WebAssembly.Instance(module, {
   wasi_snapshot_preview1: host.importsFor(module),
-  // Declared in src/host/system.rs.
+  // Declared in src/host/system.rs and whole_file.rs.
   consensus_lab: {
     catch_interrupt: () => ask('catch-interrupt'),
     release_interrupt: () => ask('release-interrupt'),
     is_interrupted: () => Atomics.load(isInterrupted, 0),
     same_file: host.isSameFile.bind(host),
+    write_whole: host.writeWhole.bind(host),
   },
   consensus_lab_plugins: pluginImports(memory),
   consensus_lab_processes: processImports(memory),

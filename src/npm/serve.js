@@ -1,7 +1,7 @@
 // `consensus-lab serve`: serves the lab page from this package, to this machine only.
 
 import { spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -42,12 +42,12 @@ function readArguments(args) {
 }
 
 /**
- * A file's address is its hash, which other users of a shared machine cannot guess.
+ * A file's address is random, so that other users of a shared machine cannot guess it.
  * @param {string} parameter  of the page's URL
  * @param {Buffer} body
  */
 function served(parameter, body) {
-  return { parameter, body, address: `/own/${createHash('sha256').update(body).digest('hex').slice(0, 20)}` };
+  return { parameter, body, address: `/own/${randomBytes(16).toString('hex')}` };
 }
 
 /** @param {string} parameter @param {string} file */

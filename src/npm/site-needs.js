@@ -46,7 +46,6 @@ const EVERYTHING = { patterns: [...LAB, ...PLUGINS, ...LIBRARY, '{wasm,runtime}/
 /** What shows a built figure with its controls. @returns {string[]} */
 export function figureFiles() {
   const scripts = JSON.parse(readFileSync(path.join(PACKAGE, 'figure-scripts.json'), 'utf8'));
-  // The style sheet is first, because it marks a folder as the lab's.
   return ['embed.css', ...scripts, 'LICENSE-APACHE', 'LICENSE-MIT'];
 }
 

@@ -7,6 +7,7 @@
 import { randomFillSync } from 'node:crypto';
 import fs from 'node:fs';
 import { isatty } from 'node:tty';
+import { writeWhole } from './whole-file.js';
 
 /** The one preopened directory, `/`. The C library resolves every path against it. */
 const ROOT_FD = 3;
@@ -108,6 +109,15 @@ export class WasiHost {
       if (codeOf(error) === undefined) throw error;
       return false;
     }
+  }
+
+  /**
+   * Writes the file at a path as the user typed it. Returns an error number, like a WASI call.
+   * @param {number} path @param {number} pathLength @param {number} bytes @param {number} length @param {number} isNew
+   */
+  writeWhole(path, pathLength, bytes, length, isNew) {
+    const file = this.#bytes(path, pathLength).toString();
+    return returningErrno(() => writeWhole(file, this.#bytes(bytes, length), { isNew: isNew !== 0 }))();
   }
 
   /** @param {number} status */

@@ -25,7 +25,9 @@ fn the_file_gets_what_would_be_printed() {
     ] {
         let output = call_in(&root, &format!("{args} --output {file}"));
         assert_eq!((output.status.code(), &*out(&output)), (Some(status), ""), "{args}: {}", errors(&output));
-        assert_eq!(fs::read_to_string(root.join(file)).unwrap(), out(&call_in(&root, args)));
+        let written = fs::read_to_string(root.join(file)).unwrap();
+        let unsigned = written.split("# consensus-lab: swarm-").next().unwrap();
+        assert_eq!(unsigned, out(&call_in(&root, args)));
     }
     assert_eq!(call_in(&root, "swarm --merge sweep --output -"), call_in(&root, "swarm --merge sweep"));
 }
@@ -120,6 +122,92 @@ fn a_command_replaces_its_own_output_and_no_other_file() {
         assert!(command.contains("junit") || fs::read(&file).unwrap() != before, "{command}");
     }
     assert_eq!(call_in(&root, "render --blocks chapter.md --check own-6").status.code(), Some(0));
+}
+
+#[test]
+fn a_figure_in_markdown_is_replaced_whatever_its_verdict_unless_it_is_edited() {
+    let root = fresh("output-markdown", &[]);
+    let render = |frames: &str, output: &str| {
+        fs::write(root.join("frames.json"), frames).unwrap();
+        call_in(&root, &format!("render --as markdown frames.json {output}"))
+    };
+    let figure = || fs::read_to_string(root.join("figure.md")).unwrap();
+    let frame = "{\"nodes\": {\"a\": {\"n\": 1}}}\n";
+    for frames in [frame.to_owned(), frame.repeat(2), format!("{frame}{{\"failed\": true}}")] {
+        assert_eq!(render(&frames, "--output figure.md").status.code(), Some(0));
+        assert_eq!(render(&frames, "--check figure.md").status.code(), Some(0));
+        // As git and version 0.3.0 leave it.
+        for earlier in [figure().replace('\n', "\r\n"), out(&render(&frames, ""))] {
+            fs::write(root.join("figure.md"), earlier).unwrap();
+            assert_eq!(render("{\"text\": \"Other\"}", "--output figure.md").status.code(), Some(0), "{frames}");
+            assert!(figure().contains("Other"));
+        }
+    }
+    let edited = figure().replace("Other", "My words");
+    fs::write(root.join("figure.md"), &edited).unwrap();
+    assert_eq!((render(frame, "--output figure.md").status.code(), figure()), (Some(2), edited));
+}
+
+/// A limit on the size of files stands in for a full disk.
+#[cfg(unix)]
+#[test]
+fn a_failed_write_leaves_the_earlier_file_or_none_and_the_next_call_works() {
+    let root = fresh("output-full", &[("a.txt", GOOD)]);
+    let on_full_disk = |args: &str| {
+        let mut shell = std::process::Command::new("sh");
+        shell.args([
+            "-c",
+            &format!("trap '' XFSZ; ulimit -f 0; exec \"$0\" {args}"),
+            env!("CARGO_BIN_EXE_consensus-lab"),
+        ]);
+        shell.current_dir(&root).output().unwrap()
+    };
+    let files = || Vec::from_iter(files_below(&root).into_iter().map(|file| (fs::read(&file).unwrap(), file)));
+    for (args, status, is_repeatable) in [
+        ("render a.txt --output figure", 0, true),
+        ("run a.txt --junit junit", 0, true),
+        ("run a.txt --itf itf", 0, true),
+        ("new mine", 0, false),
+        ("new --rust other", 0, false),
+        (&format!("{FAILING_SWARM} --save saved"), 1, false),
+    ] {
+        for _ in 0..=usize::from(is_repeatable) {
+            let before = files();
+            assert!(errors(&on_full_disk(args)).contains("cannot be written"), "{args}");
+            assert!(files() == before, "{args}");
+            assert_eq!(call_in(&root, args).status.code(), Some(status), "{args}");
+        }
+    }
+}
+
+/// All files below a folder, in order.
+#[cfg(unix)]
+fn files_below(folder: &std::path::Path) -> std::collections::BTreeSet<PathBuf> {
+    let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    paths.flat_map(|path| if path.is_dir() { files_below(&path) } else { [path].into() }).collect()
+}
+
+#[cfg(unix)]
+#[test]
+fn a_link_and_permissions_stay_and_a_descriptor_is_appended_to() {
+    use std::os::unix::fs::{PermissionsExt, symlink};
+
+    let root = fresh("output-links", &[("a.txt", GOOD), ("log", "Earlier\n")]);
+    let figure = out(&call_in(&root, "render a.txt"));
+    fs::create_dir(root.join("links")).unwrap();
+    symlink("../figure", root.join("links/one")).unwrap();
+    assert_eq!(call_in(&root, "render a.txt --as svg --output links/one").status.code(), Some(0));
+    fs::set_permissions(root.join("figure"), fs::Permissions::from_mode(0o640)).unwrap();
+    assert_eq!(call_in(&root, "render a.txt --output links/one").status.code(), Some(0));
+    assert_eq!(fs::read_to_string(root.join("figure")).unwrap(), figure);
+    assert_eq!(fs::metadata(root.join("figure")).unwrap().permissions().mode() & 0o777, 0o640);
+
+    assert_eq!(out(&call_in(&root, "render a.txt --output /dev/stdout")), figure);
+    let log = fs::File::options().append(true).open(root.join("log")).unwrap();
+    let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_consensus-lab"));
+    program.args(["render", "a.txt", "--output", "/dev/stdout"]).current_dir(&root).stdout(log);
+    assert!(program.status().unwrap().success());
+    assert_eq!(fs::read_to_string(root.join("log")).unwrap(), format!("Earlier\n{figure}"));
 }
 
 #[test]

@@ -45,11 +45,18 @@ test('each line is marked once, and a caller knows what it calls', () => {
   );
 });
 
-test('serve has the sources at an address of their own, for its own host name only', async () => {
+test('serve has the sources at a random address of their own, for its own host name only', async () => {
   const sources = { version: 1, files: { 'a.c': 'int é;' }, failure: { frame: 3 } };
   const errors = await withServed('clerks', JSON.stringify({ ...sources, other: 1 }), async (url) => {
     const address = new URL(new URL(url).searchParams.get('sources'), url);
-    assert.match(address.href, /^http:\/\/127\.0\.0\.1:\d+\/own\/[0-9a-f]{20}$/);
+    await withServed('clerks', JSON.stringify(sources), (other) => {
+      const addresses = new URL(other).searchParams.values();
+      assert.ok(
+        addresses.every((one) => !url.includes(one.slice(0, '/own/'.length + 8))),
+        other,
+      );
+    });
+    assert.match(address.href, /^http:\/\/127\.0\.0\.1:\d+\/own\/[0-9a-f]{32}$/);
     const answer = await fetch(address);
     assert.deepEqual([answer.headers.get('content-type'), await answer.json()], ['application/octet-stream', sources]);
     assert.equal((await fetch(new URL('sources.json', address))).status, 404);

@@ -287,8 +287,7 @@ impl Render {
             return Ok(Status::Passed);
         };
         let drawn = drawn.replace("\r\n", "\n");
-        let is_same =
-            read_text(expected).is_ok_and(|found| found == drawn || found == self.output_kind().signed(&drawn));
+        let is_same = read_text(expected).is_ok_and(|found| OutputKind::unsigned(&found) == drawn);
         if !is_same {
             crate::output::print_error(&format!(
                 "{} differs from the output for {name}: render it again.",

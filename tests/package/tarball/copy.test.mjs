@@ -114,7 +114,7 @@ test('it refuses a folder with other files, and a site that is missing', async (
   });
   const taken = await call([...NPX, 'copy', '.', 'js'], { cwd });
   assert.deepEqual([taken.status, readFileSync(path.join(cwd, 'js', 'worker.js'), 'utf8')], [2, 'mine']);
-  assert.match(taken.stderr, /js has other files/);
+  assert.match(taken.stderr, /embed\.css exists, and is not the lab’s file/);
   const missing = await call([...NPX, 'copy', 'dist', 'dist/lab'], { cwd });
   assert.equal(missing.status, 2);
   assert.match(missing.stderr, /^Cannot copy .*dist/);
