@@ -134,9 +134,12 @@ fn play_run(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
                     measured.message = measured.given.words.clone();
                 }
                 if summary.differs {
+                    remarks.is_undecided = false;
                     report.done = Status::Failed;
                     measured.message = "the replay differs from the saved run".to_owned();
                 } else if summary.is_unverified {
+                    // A violation stays one.
+                    remarks.is_undecided |= report.done == Status::Passed;
                     report.done = Status::Failed;
                     measured.message = "the replay could not be verified".to_owned();
                 }

@@ -142,7 +142,11 @@ fn run_shows_a_script_apart_whose_property_could_not_be_checked() {
         "protocol watercraft\nnodes b c d e\nrules -redial\nat 3s cut b - c\nrun 60s\nexpect property one_host\n";
     let junit = folder("undecided-junit", &[]).join("report.xml");
     let args = ["run", "--json", "--junit", &junit.to_string_lossy(), "-"];
-    for (more, outcome, tag) in [("", "undecided", "<skipped"), ("expect host b is e", "violated", "<failure")] {
+    for (more, outcome, tag) in [
+        ("", "undecided", "<skipped"),
+        ("verdict broken", "undecided", "<skipped"),
+        ("expect host b is e", "violated", "<failure"),
+    ] {
         let lines = json_lines(&assert_status(&call_with(&args, &format!("{script}{more}")), 1));
         assert_eq!(lines[0]["outcome"], outcome);
         assert!(fs::read_to_string(&junit).unwrap().contains(tag));

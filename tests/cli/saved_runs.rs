@@ -90,6 +90,7 @@ fn a_run_that_cannot_be_compared_does_not_pass() {
     let (status, output) = call(&["run", "-"], &changed("raft-branches", |run| run["columns"] = json!(["mood"])));
     assert_eq!(status, Some(1), "{output}");
     assert!(output.contains("could not be verified") && output.contains("no column “mood”"), "{output}");
+    assert!(output.starts_with("UNDECIDED"), "{output}");
 }
 
 #[test]

@@ -205,3 +205,22 @@ fn a_test_whose_long_runs_all_outgrow_the_observer_is_undecided() {
     assert_ends(&test(1000), 1, &["UNDECIDED", "less in the history of “observe”"]);
     assert_ends(&test(1), 0, &[]);
 }
+
+#[test]
+fn a_search_in_which_only_large_clusters_outgrow_the_observer_is_undecided() {
+    let code = |bytes: usize| {
+        format!(
+            "export default {{ name: 'mine', members: 'fixed', workload: {{ nodes: [2, 5] }},
+              init(ctx) {{ ctx.setTimer('tick', 20); return {{ size: ctx.nodes.length, ticks: 0 }}; }},
+              timers: {{ tick(ctx, s) {{ if (++s.ticks < 3) ctx.setTimer('tick', 20); }} }},
+              history: {{}}, invariants: {{ any: (_, {{ history }}) => !history.clash }},
+              observe(h, {{ node, state }}) {{ if (state?.ticks) h[node] = '.'.repeat(state.size > 3 ? {bytes} : 0); }} }};"
+        )
+    };
+    let swarm = "swarm --plugin mine.js --protocol mine --transport direct --seeds 12 --threads 1";
+    let root = project("partly-outgrown", &code(100_000), None);
+    for command in ["test mine.js --threads 1 --time-limit 2s", swarm] {
+        assert_ends(&call_in(&root, command), 1, &["mine was not tested: in some runs, “observe” exceeded its limits"]);
+    }
+    assert_ends(&call_in(&project("not-outgrown", &code(1), None), swarm), 0, &[]);
+}

@@ -34,11 +34,11 @@ use crate::info::ProtocolInfo;
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, read_with};
 use crate::system_model::FaultSet;
+use crate::timed::coverage::goal_of;
 use crate::timed::progress::ProgressTest;
 use crate::timed::reach::{Gap, Reach};
 use crate::timed::runner::Violation;
 use crate::timed::workload_check::check_workload;
-use crate::timed::{Reason, coverage::goal_of};
 
 /// The default limits for each start state.
 const DEFAULT_EFFORT: Effort = Effort { states: u64::MAX, moves: 1_000_000, events: 1_000_000 };
@@ -417,8 +417,12 @@ impl Search {
     fn gap_in_proof(&self) -> Option<String> {
         self.controls.as_ref().filter(|controls| controls.is_over())?;
         let conditions = Vec::from_iter(self.info().sometimes().iter().map(goal_of));
-        let gap = self.reach().1.into_iter().find(|gap| !gap.sizes.is_empty() || conditions.contains(&gap.goal))?;
-        Some(format!("{}. {}", gap.clause(), Reason::Unreached.remedy().trim_end_matches('.')))
+        let (reach, gaps) = self.reach();
+        if let Some(clause) = reach.outgrown() {
+            return Some(clause.to_owned());
+        }
+        let gap = gaps.into_iter().find(|gap| !gap.sizes.is_empty() || conditions.contains(&gap.goal))?;
+        Some(format!("{}. {}", gap.clause(), gap.remedy().trim_end_matches('.')))
     }
 
     fn advance_strategy(&mut self, index: usize) {

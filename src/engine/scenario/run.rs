@@ -251,7 +251,7 @@ pub struct Remarks {
     pub violated_with_fix: Vec<Violated>,
     /// Why each action was skipped in that run.
     pub skipped_with_fix: Vec<Diagnostic>,
-    /// Whether the run as written fails its expectations only because a property could not be checked.
+    /// Whether the run as written, or else the one with the fix, fails its expectations only because a property could not be checked.
     pub is_undecided: bool,
 }
 
@@ -263,21 +263,27 @@ pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remark
     let Played { timeline, outcome: given, interventions } = play::<Erased>(scenario, seed)?;
     let frames = timeline.position().frame;
     let mut remarks = Remarks { violated: violations(&timeline), ..Remarks::default() };
-    let unmet = unmet(scenario, &timeline, &given);
-    remarks.is_undecided = !unmet.is_empty() && unmet.iter().all(|it| it.is_unchecked);
+    let is_undecided = |timeline: &Timeline<Erased>, outcome: &Outcome| {
+        let unmet = unmet(scenario, timeline, outcome);
+        !unmet.is_empty() && unmet.iter().all(|it| it.is_unchecked)
+    };
+    remarks.is_undecided = is_undecided(&timeline, &given);
     drop(timeline);
-    let fix = scenario.fix().filter(|_| given.status == "broken");
+    let fix = scenario.fix().filter(|_| given.status == "broken" && !remarks.is_undecided);
     let mut with_fix = None;
     if let Some(fix) = fix {
         let (played, skipped) = played_with(scenario, fix, seed)?;
         remarks.violated_with_fix = violations(&played.timeline);
         remarks.skipped_with_fix = skipped;
+        remarks.is_undecided = is_undecided(&played.timeline, &played.outcome);
         with_fix = Some(played.outcome);
     }
     let broken = |why: String| (false, why);
     let (is_as_declared, message) = match (&scenario.verdict, fix.zip(with_fix.as_ref())) {
-        (None | Some(Verdict::Holds), _) if remarks.is_undecided => {
-            broken(format!("undecided: {} Remove that cause, or expect it at another time.", why(&given)))
+        (_, fixed) if remarks.is_undecided => {
+            let (with, outcome) =
+                fixed.map_or((String::new(), &given), |(fix, it)| (format!(" with {}", fix.describe()), it));
+            broken(format!("undecided{with}: {} Remove that cause, or expect it at another time.", why(outcome)))
         }
         (Some(Verdict::Broken(_)), _) if given.status != "broken" => broken("declared broken, but it holds".to_owned()),
         (Some(Verdict::Broken(_)), fixed) => match (mark_mismatch(scenario, &given), fixed) {

@@ -2,7 +2,7 @@
 //! long random runs. It holds if those have tested everything.
 
 use super::conclusion::Failure;
-use super::totals::{Runs, VARIANT_RUNS_MIN};
+use super::totals::{Runs, VARIANT_RUNS_MIN, outgrown};
 use super::{Batch, Clock, Findings, Preset, SEEDS, Session};
 use crate::checker::{Ending, Query, Search};
 use crate::info::ProtocolInfo;
@@ -183,7 +183,8 @@ impl Test {
             Some(sentence) => return [vec![sentence], runs.tally.remedies()].concat(),
             None => batch.totals_with(true, &gaps_of).0.untested,
         };
-        doubts.extend((!gaps.is_empty()).then(|| Reason::Unreached.remedy().to_owned()));
+        doubts.extend(gaps.first().map(|gap| gap.remedy().to_owned()));
+        doubts.extend(outgrown(name, &self.search.reach().0).filter(|sentence| !doubts.contains(sentence)));
         doubts.extend(self.search.progress_doubt());
         doubts
     }

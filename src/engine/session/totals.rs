@@ -65,6 +65,7 @@ impl Totals {
             Some(sentence) => self.untested.push(sentence),
             None => self.untested.extend(gaps.iter().map(|gap| format!("{name} was not tested: {}.", gap.clause()))),
         }
+        self.untested.extend(outgrown(name, &runs.reach).filter(|_| is_whole));
     }
 
     /// Names each untested variant of a protocol that is otherwise tested.
@@ -88,4 +89,9 @@ impl Totals {
             self.untested.iter().chain(&self.remedies).flat_map(|sentence| [prefix, sentence, "\n"]).collect();
         format!("{sentences}{prefix}{}{caveat}", self.tally)
     }
+}
+
+/// The sentence for a search in which `observe` has outgrown its limits.
+pub(super) fn outgrown(name: &str, reach: &Reach) -> Option<String> {
+    reach.outgrown().map(|clause| format!("{name} was not tested: {clause}."))
 }

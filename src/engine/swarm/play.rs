@@ -102,6 +102,7 @@ impl Swarm {
             }
             judged.sample.reached.extend(recovery.sample.reached.into_iter().filter(|goal| goal == RECOVERS));
             judged.sample.missed.extend(recovery.sample.missed.into_iter().filter(|goal| goal == RECOVERS));
+            judged.sample.is_outgrown |= recovery.sample.is_outgrown;
             judged.note = recovery.note;
         }
         Ok(if should_shrink { judged.shrunk(registry) } else { judged })

@@ -186,9 +186,15 @@ impl Coverage {
     pub fn see_properties(&mut self, here: &Cursor<Erased>, is_last: bool) {
         let is_unchecked = |finding: &Finding<Erased>| matches!(finding, Finding::Unchecked { .. });
         if here.statuses().iter().any(|status| is_unchecked(&status.finding)) {
-            let mut due = here.properties().filter(|(it, _)| is_last || it.kind == PropertyKind::Safety);
-            if due.any(|(it, status)| is_unchecked(&status.finding) && self.properties.contains(&it.id)) {
-                self.add(Reason::GaveUp);
+            let has_failed = here.statuses().iter().any(|status| matches!(status.finding, Finding::Broken { .. }));
+            let due = here.properties().filter(|(it, _)| is_last || it.kind == PropertyKind::Safety);
+            for (it, _) in due.filter(|(_, status)| is_unchecked(&status.finding)) {
+                if self.properties.contains(&it.id) {
+                    self.add(Reason::GaveUp);
+                    // A plug-in's own properties have no other reason to give up, unless its code has failed.
+                    let is_own = self.plugin.as_ref().is_some_and(|plugin| plugin.client_property() != Some(it.id));
+                    self.sample.is_outgrown |= is_own && !has_failed;
+                }
             }
         }
         if !self.unreached.is_empty() && (is_last || here.step().is_some_and(|step| step.needs_check())) {

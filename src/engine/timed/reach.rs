@@ -15,6 +15,9 @@ const UNSERVED_RUNS_MIN: u64 = 30;
 /// The goal of a plug-in's recovery test. A warning that excuses every stall would void its promise.
 pub const RECOVERS: &str = "the cluster recovers while nodes stay down (proof.down)";
 
+/// The goal that a run misses if a property gives up.
+const IS_CHECKED: &str = "the properties could still be checked at the end";
+
 /// The goals of one run, together with its control run.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
@@ -25,6 +28,9 @@ pub struct Sample {
     pub(crate) missed: Vec<String>,
     /// Whether no request succeeded outside the control run.
     pub(crate) is_unserved: bool,
+    /// Whether the history of a plug-in's `observe` outgrew its limits, which ends every check that the author wrote.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_outgrown: bool,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -42,6 +48,7 @@ pub struct Reach {
     /// The runs that have held, by their size, and how many of them were unserved.
     held: Vec<(Option<usize>, u64)>,
     unserved: u64,
+    is_outgrown: bool,
 }
 
 /// A goal that a search has not reached.
@@ -64,6 +71,11 @@ impl Gap {
         let why = if self.goal == RECOVERS { "; a configuration warning excused each stall" } else { "" };
         format!("no run{with} reached a state in which {}{why}", self.goal)
     }
+
+    /// What to do about it, as a sentence.
+    pub fn remedy(&self) -> &'static str {
+        if self.goal == IS_CHECKED { Reason::GaveUp.remedy() } else { Reason::Unreached.remedy() }
+    }
 }
 
 impl Reach {
@@ -75,6 +87,11 @@ impl Reach {
         if !is_whole && sample.missed.iter().any(|goal| goal == RECOVERS) {
             self.row(RECOVERS, sample.nodes).misses += 1;
         }
+        if outcome.reason() == Some(Reason::GaveUp) && !sample.is_outgrown {
+            self.row(IS_CHECKED, sample.nodes).misses += 1;
+        } else if is_whole {
+            self.row(IS_CHECKED, sample.nodes).hits += 1;
+        }
         if is_held {
             self.add_held(sample.nodes, 1);
             self.unserved += u64::from(sample.is_unserved);
@@ -83,6 +100,7 @@ impl Reach {
 
     /// Adds this many hits for each goal that was reached, and this many misses for each other.
     pub(crate) fn add_goals(&mut self, sample: &Sample, hits: u64, misses: u64) {
+        self.is_outgrown |= sample.is_outgrown;
         for goal in &sample.reached {
             self.row(goal, sample.nodes).hits += hits;
         }
@@ -102,6 +120,15 @@ impl Reach {
             self.add_held(*nodes, *runs);
         }
         self.unserved += other.unserved;
+        self.is_outgrown |= other.is_outgrown;
+    }
+
+    /// If `observe` has outgrown its limits in some run, a clause that says so. The largest runs do that first, and no
+    /// number of smaller ones can stand in for them.
+    pub fn outgrown(&self) -> Option<&'static str> {
+        self.is_outgrown.then_some(
+            "in some runs, “observe” exceeded its limits, and the rest was not checked. Keep less in its history",
+        )
     }
 
     fn add_held(&mut self, nodes: Option<usize>, runs: u64) {
@@ -188,6 +215,20 @@ mod tests {
     fn gap(rows: &[(usize, u64, u64)]) -> Option<Vec<usize>> {
         let row = |&(nodes, hits, misses)| Row { goal: String::new(), nodes: Some(nodes), hits, misses };
         gap_in(&Vec::from_iter(rows.iter().map(row))).map(|gap| gap.sizes)
+    }
+
+    #[test]
+    fn a_size_at_which_the_check_always_gives_up_is_a_gap() {
+        let mut reach = Reach::default();
+        let mut count =
+            |nodes, outcome: Outcome| reach.count(&Sample { nodes: Some(nodes), ..Sample::default() }, &outcome);
+        for _ in 0..20 {
+            count(3, super::super::Coverage::default().conclude(1));
+            count(4, super::super::Coverage::default().conclude(1));
+            count(5, Outcome::Undecided(Reason::GaveUp));
+        }
+        count(4, Outcome::Undecided(Reason::GaveUp));
+        assert_eq!(reach.gaps(), [Gap { goal: IS_CHECKED.to_owned(), sizes: vec![5] }]);
     }
 
     #[test]

@@ -119,7 +119,8 @@ pub fn judge(script: &str, scenario: &Scenario, coverage: &mut Coverage, may_ski
             _ => break Outcome::Undecided(Reason::GaveUp),
         }
     };
-    Ok(Judged { property, ..Judged::new(script.to_owned(), outcome, run.here().world().frame()) })
+    let sample = Sample { is_outgrown: coverage.sample.is_outgrown, ..Sample::default() };
+    Ok(Judged { property, sample, ..Judged::new(script.to_owned(), outcome, run.here().world().frame()) })
 }
 
 impl Measured {

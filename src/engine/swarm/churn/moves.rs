@@ -60,7 +60,9 @@ pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan) -> Result<Judged, D
     }
     run.finish()?;
     let mut judged = run.trial.judge();
-    judged.sample.reached = run.trial.player.runner.coverage.unwrap_or_default().sample().reached;
+    let sample = run.trial.player.runner.coverage.unwrap_or_default().sample();
+    judged.sample.reached = sample.reached;
+    judged.sample.is_outgrown = sample.is_outgrown;
     Ok(judged)
 }
 
