@@ -9,7 +9,7 @@ use std::sync::{Mutex, PoisonError};
 use consensus_lab_api::loaded::LOG_NOTE_KIND;
 use consensus_lab_api::node::{fingerprint_of, write_duration_ms};
 use consensus_lab_api::system_model::SystemModel;
-use consensus_lab_api::view::{Down, Recovery};
+use consensus_lab_api::view::Down;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::failure::Failure;
@@ -72,7 +72,7 @@ parts! {
         timers: Vec<Timer>, requests: Vec<Request>, notes: Vec<String>, properties: Vec<Property>, observes: bool,
         starts: Vec<Start>, workload: Workload, proof: Proof, convergence_ms: Option<u32>, members: Members,
         observes_durable: bool, warns: bool, linearizable: Option<Linearizable>, timing: Option<Timing>,
-        has_health: bool, wasi: bool, has_event_loop: bool, links: Links, parts: Vec<Part>, recovery: Option<Recovery>,
+        has_health: bool, wasi: bool, has_event_loop: bool, links: Links, parts: Vec<Part>, recovery: bool,
         #[serde(skip)] model: SystemModel,
     }
     Part { id: String, count: Option<u8>, requests: Vec<Text>, excluded_faults: Vec<Text> }

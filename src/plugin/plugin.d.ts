@@ -263,10 +263,10 @@ export interface Protocol<State = any, Watched = any, History = any> {
   /** Where searches begin; by default in a fresh cluster, with generated requests. */
   starts?: Record<string, string | Start>;
   /**
-   * For a node that recovers its state from its peers. In real time, if its `role` still has this value after `timer`
-   * has fired three times, `onProblem` gets the `advice`.
+   * Declares that a restarted node gets its state from its peers, and not from its disk. Such a protocol does not run
+   * in real time, where all nodes may stop together.
    */
-  recovery?: { role: string; timer: string; advice: string };
+  recovery?: boolean;
   /** What random runs do. The texts are templates of script lines. */
   workload?: {
     /**

@@ -575,7 +575,7 @@
       linearizable: describeModel(),
       timing: plugin.timing,
       links: plugin.links,
-      recovery: plugin.recovery,
+      recovery: plugin.recovery ? true : undefined,
       parts: list(plugin.parts, 'count', (id, part) => ({ id, ...part })),
       hasHealth: plugin.health === undefined ? undefined : true,
       warns: plugin.warnings !== undefined,

@@ -242,7 +242,7 @@ struct Runtime;
 
 impl RealTime<Plugged> for Runtime {
     fn runtime_traits(&self, params: &Params) -> RuntimeTraits {
-        RuntimeTraits { recovery: params.code.description().recovery.as_ref(), ..RuntimeTraits::default() }
+        RuntimeTraits { recovers_from_peers: params.code.description().recovery, ..RuntimeTraits::default() }
     }
 
     fn keeps_request_ids(&self, state: &State) -> bool {

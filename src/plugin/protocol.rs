@@ -17,7 +17,7 @@ use crate::limits::{DISK_BYTES_MAX, EFFECTS_MAX, PROPERTIES_MAX};
 use crate::plugin::{Outcome, Plugin, Reader};
 use crate::request_ids::{self, MarkedBody, without_marks};
 use crate::timers;
-use crate::values::{Disk, Extra, Message, Name, Note, NoteColumn, Observer, Params, Rules, State, Timer};
+use crate::values::{Disk, Extra, Message, Name, Note, NoteColumn, Observer, Params, Rules, State, Timer, Write};
 use crate::wire::{self, ARRAY, Judged, OBJECT, Observed, Status, joined, push_joined, push_quoted, quoted};
 
 /// Any plug-in. Which one is in the values.
@@ -206,7 +206,7 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
             Effect::SetTimer { timer: timer(id)?, after: Delay::between(*min_ms, *max_ms) }
         }
         wire::Effect::CancelTimer { id } => Effect::CancelTimer(timer(id)?),
-        wire::Effect::Save(values) => Effect::Save(Arc::clone(values)),
+        wire::Effect::Save(values) => Effect::Save(Write(Arc::clone(values))),
         wire::Effect::Reply { request, status, text } => {
             let text = plugin.data(text);
             let answer = match status {
@@ -295,6 +295,27 @@ fn activity(roster: &Roster, event: &Event<Plugged>) -> String {
         Event::Request(request) => format!("handles “{request}”"),
         Event::Connected { .. } | Event::Disconnected { .. } => unreachable!("a plug-in does not get these"),
     }
+}
+
+/// Starts a node from its disk.
+pub fn start(ctx: &Context<Plugged>, disk: &Disk, out: &mut Effects<Plugged>) -> State {
+    let mut state = State { code: ctx.rules.code.clone(), name: ctx.name(ctx.me).into(), ..State::default() };
+    let Some(plugin) = &ctx.rules.code.0 else { return state };
+    if ctx.params.is_outsider(&state.name) {
+        let text = "takes no part: it is not a member".to_owned();
+        let importance = Some(wire::Importance::Key);
+        out.note(Note { kind: Name(NOTE_KINDS[0]), text, has_subject: true, importance, column: NoteColumn(None) });
+        return state;
+    }
+    let disk = disk.json();
+    // A program's node refuses the write instead, and has to open whatever it has confirmed.
+    let started = if disk.len() > DISK_BYTES_MAX && !plugin.serves_program() {
+        Err(Failure::new(FailureKind::Oversized, format!("the disk holds more than {DISK_BYTES_MAX} bytes")))
+    } else {
+        step(plugin, ctx, &mut state, ("start", &format!(r#""disk":{disk}"#)), out)
+    };
+    conclude(plugin, &mut state, started, &|| "starts".to_owned(), out);
+    state
 }
 
 /// Passes an event to the plug-in's handler.
@@ -517,23 +538,7 @@ impl Protocol for Plugged {
     type Observer = Observer;
 
     fn start(ctx: &Context<Self>, disk: &Disk, out: &mut Effects<Self>) -> State {
-        let mut state = State { code: ctx.rules.code.clone(), name: ctx.name(ctx.me).into(), ..State::default() };
-        let Some(plugin) = &ctx.rules.code.0 else { return state };
-        if ctx.params.is_outsider(&state.name) {
-            let text = "takes no part: it is not a member".to_owned();
-            let importance = Some(wire::Importance::Key);
-            out.note(Note { kind: Name(NOTE_KINDS[0]), text, has_subject: true, importance, column: NoteColumn(None) });
-            return state;
-        }
-        let disk = disk.json();
-        // A program's node refuses the write instead, and has to open whatever it has confirmed.
-        let started = if disk.len() > DISK_BYTES_MAX && !plugin.serves_program() {
-            Err(Failure::new(FailureKind::Oversized, format!("the disk holds more than {DISK_BYTES_MAX} bytes")))
-        } else {
-            step(plugin, ctx, &mut state, ("start", &format!(r#""disk":{disk}"#)), out)
-        };
-        conclude(plugin, &mut state, started, &|| "starts".to_owned(), out);
-        state
+        request_ids::start(ctx, disk, out)
     }
 
     fn on_event(ctx: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {

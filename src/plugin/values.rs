@@ -19,10 +19,10 @@ use crate::description::{Description, Members, Shape, kept_name};
 use crate::limits::LIST_LEN_MAX;
 use crate::plugin::Plugin;
 use crate::register::tables;
-use crate::request_ids::{self, MarkedBody, MarkedState};
+use crate::request_ids::{self, MarkedBody, MarkedState, is_marked_key};
 use crate::timers::TimerKey;
 use crate::wasi::{Ledger, ProgramState};
-use crate::wire::{Importance, OBJECT, Write, joined, quoted};
+use crate::wire::{Entries, Importance, OBJECT, joined, quoted};
 
 /// Leads from a value to its code. It is no part of the value's identity, so editing a comment changes no fingerprint.
 #[derive(Clone, Debug, Default)]
@@ -269,14 +269,30 @@ impl Timer {
     }
 }
 
+/// The entries of one `save`. In real time, their marked copies follow them, which no fingerprint includes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct Write(pub Entries);
+
+impl Hash for Write {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.0[..self.0.partition_point(|(key, _)| !is_marked_key(key))].hash(hasher);
+    }
+}
+
 impl Disk {
+    /// What the plug-in has saved.
+    pub fn entries(&self) -> impl Iterator<Item = (&Arc<str>, &Arc<str>)> {
+        self.0.iter().filter(|(key, _)| !is_marked_key(key))
+    }
+
     /// The length of [`json`](Self::json), unless the disk is empty.
     pub fn json_len(&self) -> usize {
-        "{".len() + self.0.iter().map(|(key, value)| quoted(key).len() + value.len() + ":,".len()).sum::<usize>()
+        "{".len() + self.entries().map(|(key, value)| quoted(key).len() + value.len() + ":,".len()).sum::<usize>()
     }
 
     pub fn json(&self) -> String {
-        joined(OBJECT, self.0.iter().map(|(key, value)| format!("{}:{value}", quoted(key))))
+        joined(OBJECT, self.entries().map(|(key, value)| format!("{}:{value}", quoted(key))))
     }
 }
 
@@ -284,7 +300,7 @@ impl node::Disk for Disk {
     type Write = Write;
 
     fn apply(&mut self, write: Self::Write) {
-        for (key, value) in &*write {
+        for (key, value) in &*write.0 {
             self.0.insert(Arc::clone(key), Arc::clone(value));
         }
     }

@@ -117,9 +117,9 @@ fn present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Json>, D
 }
 
 /// The keys and JSON values of one `save`.
-pub type Write = Arc<[(Arc<str>, Arc<str>)]>;
+pub type Entries = Arc<[(Arc<str>, Arc<str>)]>;
 
-fn sorted_entries<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Write, D::Error> {
+fn sorted_entries<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Entries, D::Error> {
     let entries = BTreeMap::<Arc<str>, Json>::deserialize(deserializer)?;
     Ok(entries.into_iter().map(|(key, value)| (key, value.0)).collect())
 }
@@ -151,7 +151,7 @@ pub enum Effect {
     Send { to: String, kind: String, body: Json, label: Option<Text>, text: Option<Text>, term: Option<u64> },
     SetTimer { id: String, min_ms: u32, max_ms: u32 },
     CancelTimer { id: String },
-    Save(#[serde(deserialize_with = "sorted_entries")] Write),
+    Save(#[serde(deserialize_with = "sorted_entries")] Entries),
     Reply { request: String, status: Status, text: String },
     Note { text: Text, kind: Option<String>, importance: Option<Importance>, column: Option<String> },
     Log(Text),

@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { releases } from '../../xtask/release/releases.mjs';
-import { protocolOf, restartFromRecords, restartFromStore } from '../../xtask/release/runtime.mjs';
+import { SIMULATED_ONLY, protocolOf, restartFromRecords, restartFromStore } from '../../xtask/release/runtime.mjs';
 import { shownBy } from '../../xtask/release/stored-runs.mjs';
 import { openLab } from '../support/core.mjs';
 
@@ -13,6 +13,12 @@ import { openLab } from '../support/core.mjs';
 function assertValues(found, stored, what) {
   const known = Object.fromEntries(Object.keys(stored).map((id) => [id, found[id]]));
   assert.deepEqual({ [what]: known }, { [what]: stored });
+}
+
+/** The runtime refuses the protocol, but its step still starts from the records of a store. */
+function restartStep(protocol, members, name, entries) {
+  const records = entries.flatMap((entry) => JSON.parse(entry).records);
+  return restartFromRecords(protocol, members, records, name);
 }
 
 /** These clusters had the default rules. `startCluster` lists those, but a recording of the page does not. */
@@ -40,11 +46,13 @@ for (const release of releases().filter((one) => one.has('runtime'))) {
       const protocol = await protocolOf(key);
       assertValues(restartFromRecords(protocol, members, step.saved), restarted, 'from the save effects');
       assertValues(restartFromRecords(protocol, members, step.compacted), restarted, 'from disk()');
+      const restart = SIMULATED_ONLY.includes(key) ? restartStep : restartFromStore;
       for (const { name, entries, values } of stores)
-        assertValues(await restartFromStore(protocol, members, name, entries), values, `from ${name}’s store`);
+        assertValues(await restart(protocol, members, name, entries), values, `from ${name}’s store`);
     });
 
-    test(`the recording of ${key} by ${release.name} replays to its end`, () => assertReplays(recording));
+    if (recording)
+      test(`the recording of ${key} by ${release.name} replays to its end`, () => assertReplays(recording));
   }
 }
 

@@ -8,7 +8,9 @@ import { checkTexts, messageOf } from './checks.js';
 
 /** `added` are the names that the cluster has gained since its start. @typedef {{protocol: string, name: string, members: readonly string[], added: readonly string[]}} Owner */
 
-const FORMAT = 4;
+const FORMAT = 5;
+/** The first format whose entries have checksums. */
+const FORMAT_WITH_CHECKSUMS = 4;
 /** A snapshot replaces the entries once they are this long, and longer than the last snapshot. */
 const COMPACT_CHARS = 64_000;
 
@@ -82,9 +84,14 @@ export async function openDisk(store, owner, firstAttempt, mayBeLost) {
       dials[index] = (attempt + 1) & 0xffff;
       return attempt;
     },
-    /** @param {unknown[]} saved - the records of some steps @param {() => unknown[]} snapshot - of the disk after them */
-    async write(saved, snapshot) {
-      const entry = sealed({ dials, records: saved });
+    /**
+     * @param {unknown[]} saved - the records of some steps
+     * @param {() => unknown[]} snapshot - of the disk after them
+     * @param {string[]} [requests] - those that are unanswered after them
+     */
+    async write(saved, snapshot, requests = []) {
+      const unanswered = requests.length > 0 ? requests : undefined;
+      const entry = sealed({ dials, unanswered, records: saved });
       charsLeft -= entry.length;
       if (charsLeft > 0) return store.append(entry);
       checksum = 0;
@@ -96,19 +103,20 @@ export async function openDisk(store, owner, firstAttempt, mayBeLost) {
         id: disk.id,
         peerStores,
         dials,
+        unanswered,
         records: snapshot(),
       });
       charsLeft = Math.max(COMPACT_CHARS, whole.length);
       return store.replace(whole);
     },
   };
-  return { disk, records, generation, peerStores, id: stored.id };
+  return { disk, records, generation, peerStores, id: stored.id, unanswered: stored.unanswered ?? [] };
 }
 
 /** @param {Owner} owner */
 const describe = ({ protocol, name, members }) => `${name} of the ${protocol} cluster ${members}`;
 
-/** @param {string[]} texts @param {Owner} owner @returns {{records: any[], dials?: number[], generation?: number, id?: string, peerStores?: Record<string, string>}} */
+/** @param {string[]} texts @param {Owner} owner @returns {{records: any[], dials?: number[], unanswered?: string[], generation?: number, id?: string, peerStores?: Record<string, string>}} */
 function parse(texts, owner) {
   const damaged = (/** @type {number} */ index) => new Error(`Its entry ${index + 1} is damaged. ${ADVICE}`);
   const entries = texts.map((text, index) => {
@@ -123,24 +131,25 @@ function parse(texts, owner) {
   if (first.format > FORMAT) throw new Error(`It has format ${first.format}, which needs a newer version of the lab.`);
   const { added = [], generation = 0, id, peerStores } = first;
   let checksum = 0;
-  for (const [index, text] of first.format === FORMAT || 'checksum' in first ? texts.entries() : []) {
+  for (const [index, text] of first.format >= FORMAT_WITH_CHECKSUMS || 'checksum' in first ? texts.entries() : []) {
     const found = CHECKSUM.exec(text.slice(-24));
     checksum = checksumOf(text.slice(0, text.length - (found?.[0].length ?? 0)), checksum);
     if (checksum !== Number(found?.[1])) throw damaged(index);
   }
   if (generation !== generation >>> 0) throw damaged(0);
-  if (![1, 2, 3, FORMAT].includes(first.format) || !Array.isArray(added)) throw damaged(0);
+  if (![1, 2, 3, 4, FORMAT].includes(first.format) || !Array.isArray(added)) throw damaged(0);
   if (describe(first) !== describe(owner))
     throw new Error(`It belongs to ${describe(first)}, not to ${describe(owner)}.`);
   if (added.some((name, index) => name !== owner.added[index]))
     throw new Error(`Its cluster has grown: start it with the option “added”, beginning with ${added.join(', ')}.`);
-  for (const [index, { records, dials }] of entries.entries()) {
+  for (const [index, { records, dials, unanswered = [] }] of entries.entries()) {
     const hasDials = Array.isArray(dials) && dials.every((count) => count === (count & 0xffff));
-    if (!hasDials || !Array.isArray(records)) throw damaged(index);
+    if (!hasDials || !Array.isArray(records) || !Array.isArray(unanswered)) throw damaged(index);
   }
   return {
     records: entries.flatMap(({ records }) => records),
     dials: entries.at(-1).dials,
+    unanswered: entries.at(-1).unanswered,
     generation,
     id,
     peerStores,

@@ -59,8 +59,6 @@ import { watchedStore } from './watched-store.js';
 const JOIN_MS = 500;
 /** As in the simulator. */
 const DIAL_TIMEOUT_MS = 1000;
-/** A node that has not recovered after this many timeouts is reported. */
-const RECOVERY_ATTEMPTS = 3;
 
 /** @param {number} min @param {number} max - inclusive */
 const between = (min, max) => min + Math.floor(Math.random() * (max - min + 1));
@@ -128,7 +126,6 @@ class Runner {
   /** The peers to tell when it stops; null until it runs. @type {string[] | null} */
   #peers = null;
   #sentCount = 0;
-  #firedCount = 0;
   #isOverflowing = false;
   #isFrozen = false;
   #hasFailed = false;
@@ -146,6 +143,13 @@ class Runner {
     const { name, members, rules, params, contact } = options;
     // This reports an invalid setting before the node takes its name. `start` replaces it.
     const { node } = protocol.start({ name, members, rules, params, contact }, hosting.seat);
+    if (node.traits.recoversFromPeers) {
+      node.free();
+      throw new Error(
+        `${protocol.name} runs only in the simulator: its nodes keep their data in memory, and recover it from each other. ` +
+          'In real time, a restart of a majority would lose confirmed writes.',
+      );
+    }
     this.#outbox = new Outbox(node, {
       write: (records, snapshot) => this.#write(records, snapshot),
       isInstant: hosting.isStoreInstant ?? false,
@@ -211,6 +215,7 @@ class Runner {
     if ([...this.#admission.expectedStores].some((id) => id !== stored.id))
       throw new Error(lostStoreMessage(name, this.#traits.membersColumn !== null));
     this.#peerStores.restore(stored.peerStores);
+    this.#requests.restore(stored.unanswered);
     this.#announce({ store: stored.id ?? '' });
     const nowMs = this.#hosting.startMs ?? this.#clock.nowMs();
     const contact = wanted === undefined ? found : wanted;
@@ -232,8 +237,8 @@ class Runner {
 
   /** @param {string} peer */
   #mayLoseStore(peer) {
-    const { mayLoseStore, membersColumn } = this.#traits;
-    if (mayLoseStore || membersColumn === null || this.#peers === null) return mayLoseStore;
+    const { membersColumn } = this.#traits;
+    if (membersColumn === null || this.#peers === null) return false;
     const members = valuesOf(this.cells(), membersColumn);
     // A node that is no member yet knows of none.
     return members.length > 0 && !members.includes(peer);
@@ -241,7 +246,6 @@ class Runner {
 
   /** @param {Record<string, string>} ids */
   #savePeerStores(ids) {
-    if (this.#traits.mayLoseStore) return;
     this.#disk?.setPeerStores(ids);
     // A recording has no writes without a step.
     if (!this.#hosting.onReport) this.#inbox.push(() => this.#outbox.addWrite());
@@ -253,7 +257,7 @@ class Runner {
     if (!peers || valuesOf(this.cells(), peers.column).includes(peer)) return true;
     const request = `${peers.verb} ${peer}`;
     // A node that is joining is about to be introduced.
-    if (this.#outbox.latest.obstacle() !== 'joining')
+    if (!valuesOf(this.#outbox.latest.cells(), 'role').includes('joining'))
       this.#submit(request, request, DIAL_TIMEOUT_MS).catch((error) => this.#fail(error));
     return false;
   }
@@ -420,11 +424,6 @@ class Runner {
       if (extraMs > 0) return this.#timers.set(event.timer, extraMs, () => event);
     }
     this.#step(event);
-    const { recovery } = this.#traits;
-    if (!recovery || event.type !== 'timer' || event.timer !== recovery.timer) return;
-    this.#firedCount += 1;
-    if (this.#firedCount === RECOVERY_ATTEMPTS && valuesOf(this.cells(), 'role').includes(recovery.role))
-      this.#report('store', `${this.#name} has not recovered yet. ${recovery.advice}`);
   }
 
   /** @param {NodeEvent} event @param {Source} [source] */
@@ -483,7 +482,12 @@ class Runner {
     const { event } = input;
     const { effects } = output;
     const decided = this.#decide(output);
-    const hasWrite = effects.some(({ type }) => type === 'save' || type === 'connect');
+    const answers = this.#requests.pair(output, call);
+    // The store lists a plug-in's unanswered requests. One that is answered in its own step does not change that list.
+    const changesUnanswered = call ? answers.length !== 1 || answers[0]?.[0] !== call : answers.length > 0;
+    const hasWrite =
+      effects.some(({ type }) => type === 'save' || type === 'connect') ||
+      Boolean(this.#program.plugin && changesUnanswered);
     this.#record(input, output, decided, hasWrite);
     const records = [];
     for (const one of decided) {
@@ -491,7 +495,6 @@ class Runner {
       this.#updateTimer(one);
     }
     this.#forwards.watch(effects, call);
-    const answers = this.#requests.pair(output, call);
     const refused = answers.filter(([, { status }]) => status === 'failed');
     const obstacle = refused.length > 0 ? next.obstacle() : null;
     for (const [{ ticket }] of refused) if (ticket) this.#retries.noteRefusal(ticket, obstacle);
@@ -509,14 +512,14 @@ class Runner {
   /** @param {string[]} records @param {() => string[]} snapshot */
   async #write(records, snapshot) {
     try {
-      await this.#disk?.write(records, snapshot);
+      await this.#disk?.write(records, snapshot, this.#program.plugin ? this.#requests.unanswered() : []);
     } catch (error) {
       throw new Error(`A write to the store of ${this.#name} failed: ${messageOf(error)}`, { cause: error });
     }
     if (this.#header.store || !this.#disk) return;
     this.#announce({ store: this.#disk.id });
     // Two followers might otherwise never hear from each other again.
-    if (!this.#traits.mayLoseStore && !this.#hosting.onReport) this.#admission.greet(this.#peers ?? []);
+    if (!this.#hosting.onReport) this.#admission.greet(this.#peers ?? []);
   }
 
   /** @param {Effect} effect */

@@ -24,7 +24,7 @@ import { recordedRequest } from './request-text.js';
 /** `holder` is the node whose worker has the message, and null while it is on the bus. @typedef {{from: string, to: string, holder: string | null}} Flight */
 
 /** The first line of a recording. @param {string} version - the lab's */
-export const recordingHead = (version) => `> recording 4 ${version}`;
+export const recordingHead = (version) => `> recording 5 ${version}`;
 
 export class Recorder {
   isClosed = false;

@@ -6,7 +6,8 @@
  *
  * The fallback for a plug-in that loses the ids is to pass equal requests in rounds. Those that were all made before the
  * first reached the node can take each other's answers, and a round has one request if the node cannot keep several
- * apart. Any other answers count only once all have come and agree.
+ * apart. Any other answers count only once all have come and agree. That includes the requests that an earlier start has
+ * left unanswered.
  */
 
 import { DELAY_MS_MAX } from './checks.js';
@@ -90,6 +91,23 @@ export class Requests {
       Object(this.#timer).ref?.();
       submit(call);
     });
+  }
+
+  /** The texts of the requests that the node has got and may still answer. */
+  unanswered() {
+    return [...this.#lines.values()].flatMap(({ open }) => open.map(({ text }) => text));
+  }
+
+  /** Takes over the unanswered requests of an earlier start, as if they had just timed out. @param {string[]} texts */
+  restore(texts) {
+    const dueMs = performance.now() + FORGET_MS;
+    for (const text of texts) {
+      const call = { text, id: 0, hasKeptId: false, submit() {}, resolve() {}, isOverdue: true, dueMs };
+      this.#calls.set(call, 0);
+      this.#open(call, false);
+      this.#wakeBy(dueMs);
+    }
+    Object(this.#timer).unref?.();
   }
 
   /**

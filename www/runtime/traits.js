@@ -11,9 +11,8 @@
  * @property {{verb: string, charsMax: number} | null} textLimit
  * @property {{column: string, verb: string} | null} peers
  * @property {string | null} forwardTimer
- * @property {boolean} mayLoseStore
  * @property {boolean} numbersRequests
- * @property {{role: string, timer: string, advice: string} | null} recovery
+ * @property {boolean} recoversFromPeers
  */
 
 /** @param {import('./types/step.js').Cells} cells @param {string} column */

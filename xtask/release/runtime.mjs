@@ -10,6 +10,8 @@ import { ROOT } from '../shell.mjs';
 /** With fewer than four nodes, it-chain makes no block. */
 const MEMBERS = ['a', 'b', 'c', 'd'];
 const OVER_SOCKETS = ['raft', 'watercraft', 'itchain', 'paxos'];
+/** These have a step function, which the runtime refuses. */
+export const SIMULATED_ONLY = ['vr'];
 /** How long a cluster runs on after a request or a restart, so that the other nodes store something too. */
 const SETTLE_MS = 4000;
 
@@ -43,9 +45,9 @@ async function stepThrough(protocol, members, request) {
   };
 }
 
-/** The cells of node b after a restart from records. @param {Protocol} protocol @param {string[]} members @param {string[]} disk */
-export function restartFromRecords(protocol, members, disk) {
-  return valuesOf(protocol.start({ name: 'b', members, disk }).node.cells());
+/** The cells of a node after a restart from records. @param {Protocol} protocol @param {string[]} members @param {string[]} disk */
+export function restartFromRecords(protocol, members, disk, name = 'b') {
+  return valuesOf(protocol.start({ name, members, disk }).node.cells());
 }
 
 /**
@@ -110,7 +112,7 @@ export async function writeRuntime(folder) {
     const request = REQUESTS[key.replace(/-sockets$/, '')];
     const step = await stepThrough(protocol, MEMBERS, request);
     const restarted = restartFromRecords(protocol, MEMBERS, step.saved);
-    const { stores, recording } = await runCluster(protocol, request);
+    const { stores = [], recording = '' } = SIMULATED_ONLY.includes(key) ? {} : await runCluster(protocol, request);
     const recorded = { key, members: MEMBERS, request, step, restarted, stores, recording };
     writeFileSync(path.join(target, `${key}.json`), `${JSON.stringify(recorded)}\n`);
     recordings[key] = recording;

@@ -53,6 +53,9 @@ pub struct Context<P: Model> {
     /// Whether the node serves a program, or replays the recording of one that did. A protocol may then have larger
     /// limits, and answer later than a table can wait for.
     pub is_real_time: bool,
+    /// In real time, the number of the cluster's first members, which have the lowest ids. Unlike
+    /// [`cluster`](Self::cluster), it is the same at all nodes. It is 0 in the simulator, and in a recording before format 5.
+    pub founder_count: usize,
     /// In real time, the id of the request that the step handles.
     #[serde(skip)]
     pub request_id: RequestId,
@@ -122,6 +125,7 @@ impl<P: Model> Context<P> {
             clock: None,
             local_clock: LocalClock::EXACT,
             is_real_time: false,
+            founder_count: 0,
             request_id: RequestId::NONE,
             may_send_ids: false,
         }
@@ -144,6 +148,7 @@ impl<P: Model> Context<P> {
             clock,
             local_clock,
             is_real_time: self.is_real_time,
+            founder_count: self.founder_count,
             request_id,
             may_send_ids: false,
         }

@@ -70,6 +70,7 @@ impl<P: Protocol> Driver<P> {
                 request_id: super::RequestId::NONE,
                 may_send_ids: false,
                 is_real_time: false,
+                founder_count: 0,
                 me,
                 roster: Arc::clone(&roster),
                 cluster: Arc::clone(&cluster),

@@ -44,7 +44,7 @@ pub use phrase::Missed;
 pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
 pub use request::{Evidence, Receipt, RequestInfo};
 pub use role::RoleInfo;
-pub use runtime::{Obstacle, PeerDiscovery, RealTime, Recovery, RuntimeTraits, TextLimit};
+pub use runtime::{Obstacle, PeerDiscovery, RealTime, RuntimeTraits, TextLimit};
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
 pub use tolerance::{Churn, Down, Members, Reconfiguration, Tolerance};
 pub use verbs::Tense;

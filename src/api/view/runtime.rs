@@ -1,6 +1,6 @@
 //! What a protocol declares to the real-time runtime, which names no protocol. `www/runtime/traits.js` has the same types.
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use crate::node::{Answer, Protocol};
 
@@ -48,12 +48,10 @@ pub struct RuntimeTraits {
     pub peers: Option<PeerDiscovery>,
     /// The prefix of the timers at which a node gives up on a request that it has sent to its leader.
     pub forward_timer: Option<&'static str>,
-    /// Whether the protocol stays safe if a node loses its store.
-    pub may_lose_store: bool,
     /// Whether the disk's generation affects only the numbers of forwarded requests.
     pub numbers_requests: bool,
-    /// Set if a restarted node gets its state from its peers.
-    pub recovery: Option<&'static Recovery>,
+    /// Whether a restarted node gets its state from its peers and not from its disk. The runtime refuses such a protocol.
+    pub recovers_from_peers: bool,
 }
 
 /// The longest text in a request of the form `VERB TEXT PREPOSITION NODE`.
@@ -75,22 +73,10 @@ pub struct PeerDiscovery {
     pub verb: &'static str,
 }
 
-/// How to recognise a node that cannot recover.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Recovery {
-    /// Its value in the column `role` while it recovers.
-    pub role: String,
-    /// The timer at which it asks its peers again.
-    pub timer: String,
-    /// What the user can do about it.
-    pub advice: String,
-}
-
 /// A passing state in which a node refuses requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Obstacle {
-    /// It has not joined its cluster yet.
+    /// It has not joined its cluster yet, or too small a part of it.
     Joining,
     /// It has no leader to forward them to.
     Leaderless,

@@ -25,7 +25,7 @@ pub(super) const MARK: &str = "> ";
 /// Its first line starts with this, and continues with the format and the lab's version.
 const HEAD: &str = "> recording ";
 /// Each format has all lines of those before it. Its number also stands for the rules and the states of the protocols.
-const FORMAT_MAX: u32 = 4;
+const FORMAT_MAX: u32 = 5;
 /// The first format whose recordings have all of today's rules.
 const FORMAT_WITH_ALL_RULES: u32 = 3;
 /// The line of the action with which a run begins to follow its recording.

@@ -669,10 +669,5 @@ export default {
     ],
   },
   proof: { request: 'write v{n} at primary', expect: 'log everyone has v{n}', down: 'minority' },
-  recovery: {
-    role: 'recovering',
-    timer: 'timeout',
-    advice:
-      'VR keeps its log only in memory, and needs a majority that has stayed up. Without one, start all nodes with empty stores.',
-  },
+  recovery: true,
 };

@@ -57,6 +57,6 @@ pub fn handle_message(
         | Message::Propose(_)
         | Message::AskReceipt(_)
         | Message::Receipt(_)
-        | Message::Register(Update::Applied { .. }) => out.note(Note::MakesNoSense(from)),
+        | Message::Register(Update::Applied { .. } | Update::Exchange { .. }) => out.note(Note::MakesNoSense(from)),
     }
 }

@@ -51,6 +51,7 @@
 //! | The host keeps a shared register (`WC_SET`, `WC_REGISTER`). | `merge_registers` | `users::register::handle_set`, `users::register::handle_register` |
 //! | Values have versions, so that a merge undoes no change. | `version_values`, `count_starts` | `versions::client::submit`, `versions::replication::handle_change`, `versions::replication::handle_register` |
 //! | An update applies only to the value from which it was computed. | | `versions::updates::submit`, `versions::proposals::decide` |
+//! | In real time, a change needs a majority of the first members. | | `versions::majority::submit`, `versions::majority::advance` |
 //!
 //! # Layout
 //!
@@ -102,7 +103,7 @@ pub use properties::Met;
 use users::user;
 use versions::client::Boot;
 use versions::starts::Starts;
-use versions::{replication, updates};
+use versions::{majority, replication, updates};
 
 /// The WaterCraft protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -163,6 +164,7 @@ impl Protocol for WaterCraft {
             Event::Request(request) => user::handle_request(ctx, state, request, out),
         }
         updates::advance(ctx, state, out);
+        majority::advance(ctx, state, out);
         if ctx.is_real_time && state.register.digest() != digest_before {
             out.save(Write::register(&state.register));
         }

@@ -121,6 +121,13 @@ pub enum Update {
         missed: Vec<ChangeId>,
     },
     Whole(WholeCopy),
+    /// In real time, the sender's copy in a round with a majority, which the receiver answers with its own.
+    #[serde(serialize_with = "tuples::triple", deserialize_with = "Deserialize::deserialize")]
+    Exchange {
+        round: u64,
+        is_answer: bool,
+        copy: WholeCopy,
+    },
 }
 
 /// A node's whole register.

@@ -17,6 +17,7 @@ use super::peers::digest::Digested;
 use super::users::held::Held;
 use super::users::pending::Pending;
 use super::versions::client::Client;
+use super::versions::majority::Majority;
 
 /// Maximum number of peers.
 pub const PEERS_MAX: usize = NODES_MAX;
@@ -134,6 +135,8 @@ pub struct State {
     pub(crate) pending: Vec<Pending>,
     /// Takes the place of `pending` if values have versions.
     pub(crate) client: Client,
+    /// In real time, the changes that wait for a majority.
+    pub(crate) majority: Majority,
 }
 
 impl State {
@@ -161,6 +164,7 @@ impl State {
             replaced: Replaced::default(),
             pending: Vec::new(),
             client: Client::default(),
+            majority: Majority::new(ctx),
         }
     }
 

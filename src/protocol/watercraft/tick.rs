@@ -13,7 +13,7 @@ use super::peers::members::{
 };
 use super::state::{Previously, Role, State};
 use super::users::{pending, register};
-use super::versions::{client, updates};
+use super::versions::{client, majority, updates};
 
 /// Handles the tick timer, which fires once per STEP.
 pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
@@ -21,6 +21,7 @@ pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wate
     pending::tick(ctx, state, out);
     client::tick(ctx, state, out);
     updates::tick(ctx, state, out);
+    majority::tick(ctx, state, out);
     if state.role(ctx.me) == Role::Joining {
         tick_as_newcomer(ctx, state, out);
     }

@@ -364,6 +364,7 @@ impl<P: Model> World<P> {
         ctx.is_disk_slow = machine.own.disk_ms.unwrap_or(self.disk_ms) > 0 || !machine.flushes.is_empty();
         ctx.buggify = self.injector.as_ref().map(|injector| injector.buggify()).unwrap_or_default();
         ctx.is_real_time = self.following().is_some_and(|it| it.recording.has_real_time_steps());
+        ctx.founder_count = self.following().map_or(0, |it| it.recording.founder_count());
         if self.is_recorded() { self.recorded_context(ctx) } else { ctx }
     }
 

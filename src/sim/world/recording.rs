@@ -71,6 +71,11 @@ impl Recording {
         self.format >= 4
     }
 
+    /// The number of first members, as its nodes knew it. Up to format 4, they did not.
+    pub fn founder_count(&self) -> usize {
+        if self.format >= 5 { self.members.len() } else { 0 }
+    }
+
     /// The names of the nodes that have appeared so far.
     pub fn cast(&self) -> MutexGuard<'_, Roster> {
         self.cast.lock().unwrap_or_else(PoisonError::into_inner)

@@ -84,6 +84,7 @@ pub fn start<P: Describe>(config: &str, plugin: PluginInfo<'_>) -> Result<Steppe
     let mut ctx = settings::context::<P>(&config, plugin)?;
     ctx.may_send_ids = true;
     ctx.is_real_time = true;
+    ctx.founder_count = config.members.len();
     let mut disk = P::Durable::default();
     for (index, record) in config.disk.iter().enumerate() {
         disk.restore(from_json(&format!("Record {} of the disk", index + 1), record)?, ctx.me);

@@ -87,11 +87,11 @@ withVite('the figure shares its value in real time', async (page, url) => {
   await poll(() => textOf(page, '.run-mode:is([data-offer=stop], [data-offer=present]) span')).match(/^Real time/);
 });
 
-withVite('the program for tabs sets its value, in the first tab and in a later one', async (page, url) => {
-  for (const [name, tab] of Object.entries({ a: page, b: await page.browserContext().newPage() })) {
-    await tab.goto(`${url}/tabs.html?name=${name}`);
+withVite('the program for tabs sets its value once two tabs are open', async (page, url) => {
+  const tabs = { a: page, b: await page.browserContext().newPage() };
+  for (const [name, tab] of Object.entries(tabs)) await tab.goto(`${url}/tabs.html?name=${name}`);
+  for (const tab of Object.values(tabs))
     await poll(() => tab.$eval('body', (body) => body.textContent)).equal('colour=red');
-  }
 });
 
 const RECORDER = `import { writeFileSync } from 'node:fs';

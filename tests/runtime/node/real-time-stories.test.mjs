@@ -80,6 +80,18 @@ describe('real workers play', { concurrency: 5 }, () => {
     );
   });
 
+  test('a split of WaterCraft, in which only one of two hosts confirms a change', async (t) => {
+    const { lab, until } = await play(t, 'protocol watercraft\nparams step=300ms\nnodes a b c');
+    const untilStatuses = (wanted) => until(async () => `${(await lab.clients()).map((it) => it.status)}` === wanted);
+    await until(() => cellsOf(lab, 'host').join() === 'a,a,a');
+    await lab.act('partition a | b c');
+    await until(() => cellsOf(lab, 'host').join() === 'a,b,b');
+    for (const line of ['set x 1 at a', 'set x 2 at c', 'append x 3 at c']) await lab.act(line);
+    await untilStatuses('failed,done,done');
+    await lab.act('merge');
+    await until(() => cellsOf(lab, 'register').join() === 'x=2+3,x=2+3,x=2+3');
+  });
+
   test('no new name while a first member has yet to start', async (t) => {
     const { lab } = await play(t, 'protocol watercraft\nnodes a (b)');
     await assert.rejects(lab.act('spawn z'), /b has to start before z/);
@@ -132,6 +144,11 @@ describe('real workers play', { concurrency: 5 }, () => {
     for (const line of ['pause b', 'write x=1 to b', 'rule check_quorum on']) await lab.act(line);
     await until(() => cellsOf(lab, 'role')[0] !== 'leader');
   });
+});
+
+test('a script of VR says why it does not run in real time', async () => {
+  const opening = openRealTime(await openLab('protocol vr\nnodes a'), openLab, new AbortController().signal);
+  await assert.rejects(opening, /vr runs only in the simulator/);
 });
 
 test('a recording starts a new cluster with its nodes', async (t) => {

@@ -186,7 +186,7 @@ test('a worker that dies during a write is recorded as its store has it', async 
 test('a crash undoes the steps that wait for a later write, in the recording too', async (t) => {
   const js = `export default { name: 'sum', init: (ctx, disk) => ({ sum: disk.sum ?? 0 }), on: { Added() {} }, requests: {
     'add {value}'(ctx, s, { value }) { s.sum += Number(value); ctx.save({ sum: s.sum }); ctx.broadcast('Added', {}); },
-    'look {value}'(ctx) { ctx.broadcast('Added', {}); } } };`;
+    'look {value}'(ctx, s, _, request) { ctx.broadcast('Added', {}); ctx.reply(request); } } };`;
   const writes = [];
   const store = () => delayedStore(() => new Promise((resolve) => writes.push(resolve)));
   const cluster = await startCluster({ protocol: { js }, members: ['a', 'b'], store, record: true });
@@ -309,7 +309,7 @@ test('a recorded line replays in the millisecond of the step before it', async (
 test('a recording that is damaged, too new or made with other settings says so', async () => {
   const text = stored('lost-write.txt');
   await assert.rejects(openLab(text.replace(' timer ', ' timer z')), /recording is damaged/);
-  await assert.rejects(openLab(text.replace('> recording 1', '> recording 5')), /has format “5”/);
+  await assert.rejects(openLab(text.replace('> recording 1', '> recording 6')), /has format “6”/);
   await assert.rejects(openLab(`${text}at 1ms crash a`), /before the end of the recording/);
   const other = await replayed(text.replace('spread=600ms', 'spread=900ms'));
   assert.match(other.status().notices.join(), /at step 2, and cannot follow it any further/);
@@ -336,8 +336,9 @@ test('the simulator takes over from any step of a recording, after any kind of a
   }
 });
 
-test('a cluster that nobody records starts VR as new nodes, which need no recovery', async (t) => {
-  const cluster = await startCluster({ protocol: 'vr', members: MEMBERS });
+test('a cluster that nobody records starts a plug-in on its first disk', async (t) => {
+  const js = `export default { name: 'disks', init: (ctx) => ({ generation: ctx.diskGeneration }) };`;
+  const cluster = await startCluster({ protocol: { js }, members: ['a'] });
   t.after(() => cluster.stop());
-  assert.equal((await cluster.cells('b')).role.text, 'backup');
+  assert.deepEqual((await cluster.cells('a')).generation.values, ['0']);
 });

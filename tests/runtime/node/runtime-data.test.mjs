@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createBus, memoryStore, runNode } from 'consensus-lab/runtime';
+import { createBus, loadProtocol, memoryStore, runNode, startCluster } from 'consensus-lab/runtime';
 import { MEMBERS, PATIENT, QUICK_RAFT, eventually, insist } from '../../support/real-time.mjs';
 
 async function start(t, options) {
@@ -76,7 +76,7 @@ test('a node does not start from a store with a changed, missing or cut entry', 
     entries.map((entry) => entry.replace('7000', '1000')),
     entries.toSpliced(-2, 1),
     [entries[0].slice(0, 50)],
-    [entries[0].replace('"format":4', '"format":3'), ...entries.slice(1)],
+    [entries[0].replace('"format":5', '"format":3'), ...entries.slice(1)],
   ])
     await assert.rejects(
       start(t, { ...options, store: { ...memoryStore(), read: () => damaged } }),
@@ -94,30 +94,48 @@ test('a node of WaterCraft keeps its register', async (t) => {
   assert.deepEqual((await start(t, options)).cells().register.values, ['colour=red']);
 });
 
-test('a node of VR reports that it cannot recover', async (t) => {
-  const options = { protocol: 'vr', members: MEMBERS, params: { timeout: '10ms' }, store: memoryStore() };
-  await (await start(t, options)).stop();
-  const problems = [];
-  await start(t, { ...options, onProblem: (problem) => problems.push(problem) });
-  const { kind, message } = await eventually(() => problems[0]);
-  assert.equal(kind, 'store');
-  assert.match(message, /a has not recovered yet.*empty stores/);
+test('WaterCraft refuses a change without a majority, and keeps that of the other side', async (t) => {
+  const transport = createBus();
+  const options = { protocol: 'watercraft', members: MEMBERS, params: { step: '200ms' }, transport };
+  const nodes = await Promise.all(MEMBERS.map((name) => start(t, { ...options, name, joinMs: 20 })));
+  const [a, b] = nodes;
+  await insist(() => a.request('set colour red', PATIENT));
+  transport.partition([['a'], ['b', 'c']]);
+  await eventually(() => a.cells().knows.values.every((name) => name === 'a') && b.cells().host.text === 'b');
+  const refused = await a.request('set colour blue', { timeoutMs: 1000 });
+  assert.deepEqual([refused.status, a.cells().host.text], ['failed', 'a']);
+  assert.match(refused.text, /needs a majority/);
+  await insist(() => b.request('set colour white', PATIENT));
+  const waiting = a.request('append colour black', PATIENT);
+  transport.heal();
+  await insist(() =>
+    waiting.then((answer) => (answer.status === 'failed' ? a.request('append colour black') : answer)),
+  );
+  await eventually(() => nodes.every((node) => node.cells().register.values.join() === 'colour=white+black'));
 });
 
-test('a store of an earlier format gets format 4 with its first write, and a later one is left alone', async (t) => {
+test('VR, and any plug-in that recovers from its peers, says why it does not run', async (t) => {
+  const js = `export default { name: 'mine', init: () => ({}), recovery: { role: 'r', timer: 't', advice: '' } };`;
+  const why = /runs only in the simulator.*lose confirmed writes/;
+  for (const protocol of ['vr', await loadProtocol('vr', { sockets: true }), { js }])
+    await assert.rejects(start(t, { protocol }), why);
+  await assert.rejects(startCluster({ protocol: 'vr', members: ['a'] }), why);
+});
+
+test('a store of an earlier format gets format 5 with its first write, and a later one is left alone', async (t) => {
   const store = memoryStore();
   const options = { protocol: 'raft', params: QUICK_RAFT, store };
   let value = 'nothing';
-  for (const format of [1, 2, 3, 5]) {
+  for (const format of [1, 2, 3, 6]) {
     const node = await start(t, options);
     assert.equal(await insist(() => node.request('read x')), value);
     value = String(format);
     await insist(() => node.request(`write x=${value}`));
     await node.stop();
-    assert.equal(JSON.parse(store.read()[0]).format, 4);
+    assert.equal(JSON.parse(store.read()[0]).format, 5);
     relabel(store, format);
   }
   const before = store.read();
-  await assert.rejects(start(t, options), /format 5, which needs a newer version/);
+  await assert.rejects(start(t, options), /format 6, which needs a newer version/);
   assert.deepEqual(store.read(), before);
 });

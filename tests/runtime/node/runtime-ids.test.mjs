@@ -117,6 +117,57 @@ for (const protocol of ['raft', counter('const key = request', 'const request = 
   });
 }
 
+/**
+ * A counter at a, which saves each answer and gives it at the request `flush`. `kept` is what it saves of the request,
+ * and `found` finds it again. With `replays`, it gives all answers again after a restart.
+ */
+const outbox = ({ kept = 'request', found = 'kept', replays = false, state = 'value' }) => ({
+  js: `function add(ctx, s, { kept }, from) { s.answers.push({ kept, from, count: ++s.count }); save(ctx, s); }
+  function answer(ctx, s, { kept, count }) { ctx.reply(${found}, 'x=' + count); }
+  function save(ctx, { answers, count }) { ctx.save({ answers, count }); }
+  export default { name: 'outbox', state: '${state}',
+    init: (ctx, disk) => ({ answers: disk.answers ?? [], count: disk.count ?? 0 }),
+    requests: { '${ADD}'(ctx, s, _, request) { ctx.tell('a', 'Add', { kept: ${kept} }); },
+      flush(ctx, s, _, request) {
+        for (const it of s.answers.splice(0)) ctx.tell(it.from, 'Answer', it);
+        if (!${replays}) save(ctx, s);
+        ctx.reply(request);
+      } },
+    on: { Add: add, Answer: answer } };`,
+});
+const REBUILDS = { kept: '0', found: `'${ADD}'` };
+
+for (const [what, shape, { at, restarted, sockets = false, keepsIds = true }] of [
+  ['saves the request', {}, { at: 'a', restarted: 'a' }],
+  ['has its state in memory', { state: 'memory' }, { at: 'a', restarted: 'a' }],
+  ['saves the request of a peer', {}, { at: 'b', restarted: 'ab' }],
+  ['repeats its answers', { replays: true }, { at: 'a', restarted: 'a' }],
+  ['repeats its answers to a peer', { replays: true }, { at: 'b', restarted: 'a' }],
+  ['rebuilds the request', REBUILDS, { at: 'a', restarted: 'a', keepsIds: false }],
+  ['sends the request over sockets', {}, { at: 'b', restarted: 'b', sockets: true, keepsIds: false }],
+]) {
+  test(`a plug-in that ${what} gives no new request an answer from before a restart`, async (t) => {
+    const pair = await startPair(t, await loadProtocol(outbox(shape), { sockets }), /^$/);
+    async function add(count) {
+      const answer = pair[at].request(ADD, PATIENT);
+      await eventually(() => pair.a.cells().count.text === String(count));
+      return { answer };
+    }
+    const flush = () => pair.a.request('flush', PATIENT);
+    const first = await add(1);
+    if (shape.replays) await Promise.all([flush(), first.answer]);
+    for (const name of restarted) await pair[name].stop();
+    for (const name of restarted) await pair.start(name);
+    const second = await add(2);
+    await flush();
+    const { status, text } = await second.answer;
+    assert.equal(keepsIds ? text : status, keepsIds ? 'x=2' : 'unknown');
+    const third = await add(3);
+    await flush();
+    assert.deepEqual(await third.answer, { status: 'done', text: 'x=3' });
+  });
+}
+
 for (const [what, protocol, together] of [
   ['rebuilds', counter('const key = 0', `const request = '${ADD}'`), 3],
   ['makes a key of', counter('const key = request; s.open[key] = 1', 'const request = key; delete s.open[key]'), 1],

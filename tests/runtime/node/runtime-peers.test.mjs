@@ -165,13 +165,14 @@ test('packets from before a peer’s first write may arrive late', async (t) => 
   assert.deepEqual(problems, []);
 });
 
-test('WaterCraft may return with an empty store', async (t) => {
-  const { start, kinds } = network(t, { protocol: 'watercraft', params: { step: '200ms' } });
+test('a node of WaterCraft returns only with its store', async (t) => {
+  const { start } = network(t, { protocol: 'watercraft', params: { step: '200ms' } });
+  const store = memoryStore();
   await start('a');
   for (const value of [1, 2]) {
-    const b = await start('b');
+    const b = await start('b', { store });
     await insist(() => b.request(`set k ${value}`));
     await b.stop();
   }
-  assert.deepEqual(kinds(), []);
+  await assert.rejects(start('b', { joinMs: 100 }), /b has lost the store/);
 });

@@ -22,7 +22,7 @@ async function start(t, options) {
 }
 
 test('requests wait in order for a node that is joining', async (t) => {
-  const node = await start(t, { protocol: 'watercraft', params: { step: '200ms' } });
+  const node = await start(t, { protocol: 'watercraft', members: ['a'], params: { step: '200ms' } });
   const answers = await Promise.all(['blue', 'red'].map((value) => node.request(`set colour ${value}`, PATIENT)));
   assert.deepEqual(
     answers.map(({ status }) => status),

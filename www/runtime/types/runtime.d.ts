@@ -97,8 +97,8 @@ export interface Problem {
   name: string;
   /**
    * `malformed` and `overflow` are dropped packets, and `refused` is a peer of another cluster or version, one with
-   * other rules or parameters, or one that has lost its store. `store` is a store that does not answer, or a
-   * node of VR that does not recover. `plugin` is a failed step of a plug-in. `discarded` is a group's confirmed value that
+   * other rules or parameters, or one that has lost its store. `store` is a store that does not answer.
+   * `plugin` is a failed step of a plug-in. `discarded` is a group's confirmed value that
    * has lost a conflict, after `takeOver` or between groups that were founded apart. Later versions may add kinds.
    */
   kind:
@@ -137,7 +137,7 @@ export interface NodeOptions<P extends Protocol | ProtocolSource = Protocol | Pr
 }
 
 export interface RequestOptions {
-  /** The default is 10,000. It includes the wait for a node that is still starting or joining. */
+  /** The default is 10,000. It includes the wait for a node that is still starting or joining, and in WaterCraft for a majority. */
   timeoutMs?: number;
   /**
    * Also waits, within the timeout, while a node of Raft has no leader, or one of WaterCraft no connection to its
@@ -146,7 +146,7 @@ export interface RequestOptions {
   waitForLeader?: boolean;
 }
 
-/** Runs one node in this thread. Rejects if an option is invalid, its store is damaged or known to be lost, or its peers refuse it. */
+/** Runs one node in this thread. Rejects for VR, and if an option is invalid, its store is damaged or known to be lost, or its peers refuse it. */
 export function runNode<P extends Protocol | ProtocolSource>(
   options: NodeOptions<P>,
 ): Promise<RunningNode<VocabularyOf<P>>>;

@@ -2,7 +2,7 @@
 
 use crate::message::{Message, Register, Update, User, WholeCopy};
 use crate::node::Roster;
-use crate::versions::history::Change;
+use crate::versions::history::{APPENDED, Change};
 
 /// Describes a message's fields.
 pub fn describe(message: &Message, roster: &Roster) -> String {
@@ -16,8 +16,10 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
         Message::Propose(proposal) => describe_change(&proposal.change) + " if unchanged",
         Message::AskReceipt(_) => "update received?".to_owned(),
         Message::Receipt(_) => "update received".to_owned(),
-        Message::Register(Update::Whole(WholeCopy::Plain(entries))) => describe_entries(entries),
-        Message::Register(Update::Whole(WholeCopy::Versioned(held))) => describe_entries(&held.entries),
+        Message::Register(Update::Whole(copy) | Update::Exchange { copy, .. }) => match copy {
+            WholeCopy::Plain(entries) => describe_entries(entries),
+            WholeCopy::Versioned(held) => describe_entries(&held.entries),
+        },
         Message::Replaced(counts) => roster.sorted_names(counts.keys().copied()).join(" "),
     }
 }
@@ -28,5 +30,6 @@ pub fn describe_entries(entries: &Register) -> String {
 }
 
 fn describe_change(Change { key, value, .. }: &Change) -> String {
-    value.as_ref().map_or_else(|| format!("delete {key}"), |value| format!("{key}={value}"))
+    let Some(value) = value else { return format!("delete {key}") };
+    value.strip_prefix(APPENDED).map_or_else(|| format!("{key}={value}"), |word| format!("append {word} to {key}"))
 }

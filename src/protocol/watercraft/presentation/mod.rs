@@ -14,6 +14,7 @@ mod workload;
 use strum::VariantNames;
 
 use crate::node::Roster;
+use crate::versions::majority;
 use crate::view::{
     Describe, Description, Domain, Evidence, MessageFormat, MessageStyle, Narration, Narrator, NodeView, Obstacle,
     PeerDiscovery, Proof, RealTime, Receipt, RequestForm, RequestFormat, RequestInfo, RoleInfo, RuntimeTraits,
@@ -185,14 +186,14 @@ impl RealTime<WaterCraft> for Runtime {
         RuntimeTraits {
             text_verbs: vec!["send", "set"],
             peers: Some(PeerDiscovery { column: "knows", verb: "dial" }),
-            may_lose_store: true,
             numbers_requests: true,
             ..RuntimeTraits::default()
         }
     }
 
     fn obstacle(&self, state: &State) -> Option<Obstacle> {
-        let Some(host) = state.settled_host() else { return Some(Obstacle::Joining) };
+        let host = state.settled_host().filter(|_| !majority::is_out_of_reach(state));
+        let Some(host) = host else { return Some(Obstacle::Joining) };
         state.peer(host).is_some_and(|host| host.connection.is_none()).then_some(Obstacle::Leaderless)
     }
 

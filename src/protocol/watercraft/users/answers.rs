@@ -22,6 +22,7 @@ pub enum RequestError {
     NoVersions,
     UpdateWithoutVersions,
     Word,
+    NoMajority { size: usize },
 }
 
 /// The result of a successful request.
@@ -51,6 +52,9 @@ pub fn refusal(why: RequestError, me: NodeId, roster: &Roster) -> String {
             "Appending needs the rules version_values and merge_registers.".to_owned()
         }
         RequestError::Word => format!("A word has 1 to {VALUE_CHARS_MAX} characters, and no “+”."),
+        RequestError::NoMajority { size } => {
+            format!("A change needs a majority, and {me} does not reach {size} of the first members.")
+        }
         RequestError::Alone => format!("{me} has no peers to send to."),
         RequestError::Itself => format!("{me} cannot do this with itself. Name another node."),
         RequestError::NoSuchNode => "There is no such node.".to_owned(),

@@ -3,11 +3,12 @@
 use crate::message::{KEY_CHARS_MAX, Request, TEXT_CHARS_MAX, VALUE_CHARS_MAX};
 use crate::users::answers::RequestError;
 use crate::versions::counted::SEPARATOR;
-use crate::versions::history::Change;
+use crate::versions::history::{APPENDED, Change};
 
 /// Whether a peer's change has a key and a value that a request can have.
 pub fn is_within_limits(change: &Change) -> bool {
-    fits(&change.key, KEY_CHARS_MAX) && change.value.as_deref().is_none_or(|value| fits(value, VALUE_CHARS_MAX))
+    let value_fits = |value: &str| fits(value.strip_prefix(APPENDED).unwrap_or(value), VALUE_CHARS_MAX);
+    fits(&change.key, KEY_CHARS_MAX) && change.value.as_deref().is_none_or(value_fits)
 }
 
 /// Validates a request.

@@ -10,7 +10,7 @@ use crate::note::Note;
 use crate::peers::members::{broadcast, dial, send};
 use crate::state::{Role, State};
 use crate::users::answers::{RequestError, Success, refusal, success};
-use crate::versions::{client, updates};
+use crate::versions::{client, majority, updates};
 
 /// Handles a client request.
 pub fn handle_request(ctx: &Context<WaterCraft>, state: &mut State, request: Request, out: &mut Effects<WaterCraft>) {
@@ -19,10 +19,13 @@ pub fn handle_request(ctx: &Context<WaterCraft>, state: &mut State, request: Req
         Request::SendTo { to, text } => send_to_peer(ctx, state, *to, text, out).map(Some),
         Request::Dial { to } => dial_on_request(ctx, state, *to, out).map(Some),
         Request::Set { key, value } if !ctx.rules.has_versions() => request_set(ctx, state, key, value, out),
+        _ if ctx.rules.has_versions() && state.majority.is_needed() => {
+            majority::submit(ctx, state, &request).map(|()| None)
+        }
         Request::Append { key, .. } => updates::submit(ctx, state, &request, key, out).map(|()| None),
         Request::Set { .. } | Request::Delete { .. } => {
             let change = request.change().filter(|_| ctx.rules.has_versions()).ok_or(RequestError::NoVersions)?;
-            client::submit(ctx, state, &request, change, out).map(|()| None)
+            client::submit(ctx, state, (&request, ctx.request_id), change, out).map(|()| None)
         }
     });
     match outcome {

@@ -102,7 +102,7 @@ impl Client {
 pub fn submit(
     ctx: &Context<WaterCraft>,
     state: &mut State,
-    request: &Request,
+    (request, request_id): (&Request, RequestId),
     (key, value): (&str, Option<&str>),
     out: &mut Effects<WaterCraft>,
 ) -> Result<(), RequestError> {
@@ -115,7 +115,7 @@ pub fn submit(
     let change = Change { id: next_id(state), replaces, attempt: 0, key: key.to_owned(), value: value.map(Arc::from) };
     let waiting = Waiting {
         request: Some(request.clone()),
-        request_id: Ignored(ctx.request_id),
+        request_id: Ignored(request_id),
         first_serial: change.id.serial,
         change,
         missed: Vec::new(),
@@ -204,7 +204,12 @@ pub fn confirm(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<W
                 true => Success::Set,
                 false => Success::Deleted,
             };
-            out.reply_to(waiting.request_id.0, request, Answer::Done(success(done, ctx.me, &ctx.roster)));
+            let result = success(done, ctx.me, &ctx.roster);
+            if state.majority.is_needed() {
+                state.majority.add(request, waiting.request_id.0, Some(result));
+            } else {
+                out.reply_to(waiting.request_id.0, request, Answer::Done(result));
+            }
         }
         if !replaces.is_empty() {
             waiting.change = Change { id: next_id(state), replaces, attempt: 0, value: None, ..waiting.change };

@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::counted;
 use crate::collections::{SortedMap, sort_by_key};
 use crate::message::Register;
 use crate::node::fingerprint_of;
@@ -23,6 +24,9 @@ use crate::users::held::Held;
 pub const WRITERS_MAX: usize = 4_096;
 /// No run counts this far, and counting on from it cannot overflow.
 pub const COUNT_MAX: u64 = 1 << 53;
+/// A value that begins with this is a word which a real-time node has appended. It removes nothing, and is shown after
+/// the values of lower rank. No request can set such a value.
+pub const APPENDED: char = ' ';
 
 /// One node between a start and a stop, as `NAME.NUMBER`, or after a restart as `NAME.NUMBER.START`.
 pub type Writer = Arc<str>;
@@ -38,7 +42,7 @@ pub struct ChangeId {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Change {
     pub id: ChangeId,
-    /// The values of the key that it removes.
+    /// The values of the key that it removes, or that an [appended](APPENDED) word follows.
     pub replaces: Vec<ChangeId>,
     /// How often it has been given to a host.
     pub attempt: u64,
@@ -135,17 +139,18 @@ impl Held {
     }
 
     /// Applies a change for which this copy is ready, without visiting the other keys. Returns the earlier values of its
-    /// key that remain.
+    /// key that it has missed.
     pub(crate) fn apply(&mut self, Change { id, replaces, attempt, key, value }: &Change) -> Vec<ChangeId> {
         let before = self.values_of(key);
+        let is_append = value.as_ref().is_some_and(|text| text.starts_with(APPENDED));
         let mut values = Vec::with_capacity(1);
         for old in before {
             // A deletion must not uncover a hidden value.
-            if !replaces.contains(&old.id) || (value.is_none() && !values.is_empty()) {
+            if is_append || !replaces.contains(&old.id) || (value.is_none() && !values.is_empty()) {
                 values.push(old.clone());
             }
         }
-        let missed = ids_of(&values);
+        let missed = if is_append { Vec::new() } else { ids_of(&values) };
         if let Some(text) = value {
             let version = before.last().map_or(0, |highest| highest.version) + 1;
             values.push(Value { id: id.clone(), version, attempt: *attempt, text: Arc::clone(text) });
@@ -204,8 +209,8 @@ impl Held {
             values.last().map_or((0, 0), |highest| (fingerprint_of(&(key, values)), key.len() + highest.text.len()))
         };
         let (digest, bytes) = digest_and_bytes(&values);
-        let before = if let Some(highest) = values.last() {
-            entries.insert(key.to_owned(), String::from(&*highest.text));
+        let before = if let Some(text) = shown_text(&values) {
+            entries.insert(key.to_owned(), text);
             history.values.insert(key.to_owned(), values)
         } else {
             entries.remove(key);
@@ -245,6 +250,18 @@ impl Held {
             is_kept
         });
     }
+}
+
+/// The highest value that was set, with the words that were appended to it.
+fn shown_text(values: &[Value]) -> Option<String> {
+    let mut shown = None;
+    for Value { text, .. } in values {
+        shown = Some(match text.strip_prefix(APPENDED) {
+            Some(word) => counted::appended(shown.as_ref(), word),
+            None => String::from(&**text),
+        });
+    }
+    shown
 }
 
 pub fn ids_of(values: &[Value]) -> Vec<ChangeId> {

@@ -4,6 +4,7 @@ pub mod client;
 pub mod copy;
 pub mod counted;
 pub mod history;
+pub mod majority;
 pub mod proposals;
 mod records;
 pub mod replication;

@@ -1,7 +1,7 @@
 //! The host orders changes and broadcasts each one alone. Whole copies are exchanged only when they may differ.
 
 use super::history::Change;
-use super::{client, updates};
+use super::{client, majority, updates};
 use crate::WaterCraft;
 use crate::message::{Message, Update, WholeCopy};
 use crate::node::{Context, Effects, NodeId};
@@ -94,6 +94,11 @@ pub fn handle_register(
         Update::Whole(copy) => {
             let Some(theirs) = copy.with_versions() else { return out.note(Note::MakesNoSense(from)) };
             take_copy(ctx, state, from, &theirs, out);
+        }
+        Update::Exchange { round, is_answer, copy } => {
+            let Some(theirs) = copy.with_versions() else { return out.note(Note::MakesNoSense(from)) };
+            out.note(if merge(state, &theirs) { Note::RecoversKeys(from) } else { Note::KeepsValues(from) });
+            majority::handle_exchange(state, from, *round, *is_answer, out);
         }
     }
     client::confirm(ctx, state, out);

@@ -10,6 +10,7 @@
 //! | | `=KEY` | as in `WC_SET` |
 //! | a whole copy | empty | `copy`, then `ID TIME` for each writer |
 //! | | `=KEY` | `ID VERSION ATTEMPT BYTES VALUE` for each value, with nothing in between |
+//! | an exchange | a space | `ROUND IS_ANSWER`, beside a whole copy |
 //!
 //! `ID` is `WRITER SERIAL`, and `IDS` is a count followed by that many. A register without versions never has the empty
 //! key. Texts that have none of these forms are a plain set or a plain register, which the handlers validate.
@@ -21,6 +22,9 @@ use super::history::{COUNT_MAX, Change, ChangeId, Latest, Value};
 use super::proposals::Proposal;
 use crate::message::{Message, Register, Update, WholeCopy};
 use crate::users::held::Held;
+
+/// No key of a register has a space.
+const EXCHANGE_KEY: &str = " ";
 
 impl fmt::Display for ChangeId {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -84,11 +88,24 @@ pub fn write_update(update: &Update) -> Arc<Register> {
             Arc::new(texts)
         }
         Update::Whole(copy) => write_copy(copy),
+        Update::Exchange { round, is_answer, copy } => {
+            let mut texts = write_copy(copy);
+            Arc::make_mut(&mut texts).insert(EXCHANGE_KEY.to_owned(), format!("{round} {is_answer}"));
+            texts
+        }
     }
 }
 
 pub fn read_update(texts: Arc<Register>) -> Update {
-    read_applied(&texts).unwrap_or_else(|| Update::Whole(read_copy(texts)))
+    read_exchange(&texts).or_else(|| read_applied(&texts)).unwrap_or_else(|| Update::Whole(read_copy(texts)))
+}
+
+fn read_exchange(texts: &Register) -> Option<Update> {
+    let (round, is_answer) = texts.get(EXCHANGE_KEY)?.split_once(' ')?;
+    let mut copy = texts.clone();
+    copy.remove(EXCHANGE_KEY);
+    let copy = read_copy(Arc::new(copy));
+    Some(Update::Exchange { round: round.parse().ok()?, is_answer: is_answer.parse().ok()?, copy })
 }
 
 fn read_applied(texts: &Register) -> Option<Update> {

@@ -83,6 +83,11 @@ fn message() -> impl Strategy<Value = Message> {
             missed
         })),
         copy().prop_map(|copy| Message::Register(Update::Whole(copy))),
+        (any::<(u64, bool)>(), copy()).prop_map(|((round, is_answer), copy)| Message::Register(Update::Exchange {
+            round,
+            is_answer,
+            copy
+        })),
         (0..4_u16, 1..9_u8)
             .prop_map(|(node, count)| Message::Replaced(Arc::new(Counts::from([(NodeId(node), count)])))),
     ]
