@@ -213,7 +213,7 @@ fn a_search_in_which_only_large_clusters_outgrow_the_observer_is_undecided() {
             "export default {{ name: 'mine', members: 'fixed', workload: {{ nodes: [2, 5] }},
               init(ctx) {{ ctx.setTimer('tick', 20); return {{ size: ctx.nodes.length, ticks: 0 }}; }},
               timers: {{ tick(ctx, s) {{ if (++s.ticks < 3) ctx.setTimer('tick', 20); }} }},
-              history: {{}}, invariants: {{ any: (_, {{ history }}) => !history.clash }},
+              history: {{ clash: false }}, invariants: {{ any: (_, {{ history }}) => !history.clash }},
               observe(h, {{ node, state }}) {{ if (state?.ticks) h[node] = '.'.repeat(state.size > 3 ? {bytes} : 0); }} }};"
         )
     };

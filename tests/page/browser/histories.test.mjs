@@ -1,6 +1,7 @@
 // Users' files in the page: Jepsen's histories, and scripts in other encodings.
 
 import assert from 'node:assert/strict';
+import { readLink } from '../../../www/lab/run/saved/link.js';
 import { LESSON_ONE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drop, openExports, textOf, textsOf, until } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -19,10 +20,12 @@ eachBrowser.short(
     await poll(() => textsOf(page, '.client-node')).satisfies((names) => assert.ok(names.includes('process 2')));
     const calls = await textsOf(page, '.call');
     assert.ok(calls.length <= 21, 'only a part is drawn');
-    await drop(page, [...writes, call(2, ':read\t99')].join(''));
+    await drop(page, ['INFO jepsen.cli: {:password "SECRET"}\r', ...writes, call(2, ':read\t99')].join(''));
     await poll(() => textOf(page, '[part="outcome"]')).match(/Linearizability holds/);
     const title = await ask(page, ({ lab }) => lab.setup.title);
     assert.match(title, /\.\w+$/, 'it is called by its file');
+    const { kept } = await readLink(new URL(await ask(page, (element) => element.toURL())).hash);
+    assert.ok(kept.script.includes(':read\t99') && !JSON.stringify(kept).includes('SECRET'), kept.script);
     await drop(page, '{:process 0, :type :invoke, :f :txn, :value []}');
     await poll(() => page.$eval('#diagnostic:not([hidden])', (said) => said.textContent)).match(
       /Line 1.*:txn is not supported/,

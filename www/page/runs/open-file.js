@@ -81,8 +81,9 @@ export function receiveFiles({ field, onFile, onPlugin, untilOpen, notify, showE
  * Validates a file's text by opening it in a temporary lab.
  * @param {string} text
  * @param {Parameters<import('../../lab/run/open.js').OpenLab>[1]} [stored] - given for the script of a saved run
- * @returns {Promise<{error: string} | {isTrace: boolean, checksOwnCode: boolean}>} the error with its position, or the
- *   kind of file. `checksOwnCode`: it expects something of the user's JavaScript plug-in
+ * @returns {Promise<{error: string} | {isTrace: boolean, checksOwnCode: boolean, kept?: string}>} the error with its
+ *   position, or the kind of file. `checksOwnCode`: it expects something of the user's JavaScript plug-in. `kept`: the
+ *   script of a trace, which lacks what its reader has skipped
  */
 export async function examine(text, stored) {
   if (!stored && isLesson(text)) {
@@ -92,13 +93,14 @@ export async function examine(text, stored) {
   try {
     const { openLab } = await loadEngine();
     const lab = await openLab(text, { engine: 'in-page', core: pageCore(), isChecked: !stored, ...stored });
+    const kept = showsTrace(lab) ? { kept: lab.script() } : {};
     try {
       if (!stored) lab.writtenTables();
     } finally {
       lab.dispose();
     }
     const checksOwnCode = ownPlugin(lab.setup)?.js !== undefined && lineOf(lab.setup.parsed, 'expect') !== undefined;
-    return { isTrace: showsTrace(lab), checksOwnCode };
+    return { isTrace: showsTrace(lab), checksOwnCode, ...kept };
   } catch (error) {
     const { line, column } = diagnosticOf(error) ?? {};
     const where = line ? `Line ${line}${column ? `, column ${column}` : ''}: ` : '';

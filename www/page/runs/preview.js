@@ -4,6 +4,7 @@
  */
 
 import { readCoreQuery } from './core-query.js';
+import { examine } from './open-file.js';
 import { OWN, hasWork, isHome } from './runs.js';
 import { errorIn } from '../editor/check-script.js';
 import { placeOf, returnTo } from '../editor/keep-place.js';
@@ -36,7 +37,8 @@ export async function followServedScript(page) {
   // A file that could not be opened may only end in the middle of a line.
   let previous = lab ? known : null;
   // A reload continues the tab's run, which may be older than the file. And the file may have grown since it was opened.
-  const isOlder = !lab || (isTheFiles(first) && (first.lesson?.text || lab.setup.script || lab.script()) !== known);
+  const isOlder =
+    !lab || (isTheFiles(first) && !(await isTextOf(first.lesson?.text || lab.setup.script || lab.script(), known)));
   if (isOlder && !first.isLinked) known = framesOf(first);
   let warning = '';
   /** The last text that was dealt with, and the linked run that was shown then. @type {{text?: string, linked?: Run | null}} */
@@ -62,6 +64,13 @@ export async function followServedScript(page) {
     warning = words;
     if (warning) page.warn(warning);
   }
+}
+
+/** Whether a run's script is that of a file. A trace's has only a part of it. @param {string} script @param {string | null} file */
+async function isTextOf(script, file) {
+  if (script === file || file === null || isScript(file)) return script === file;
+  const found = await examine(file);
+  return 'kept' in found && found.kept === script;
 }
 
 /** The text of the frames that a run shows; null if it has none. @param {Run} run */
