@@ -290,11 +290,13 @@ export class OpenLesson {
   #announce(stars) {
     const { place, card, isLast } = this.#selected();
     const { entry, text, read } = this.#source;
-    const isDone = isLast && (!card.prompt?.goal || stars > 0) && areAnswered(read, this.#answers);
+    const isDone = () => isLast && (!card.prompt?.goal || stars > 0) && areAnswered(read, this.#answers);
     const where = { id: entry?.id ?? '', text, card: keyOf(place), isGoal: Boolean(this.#goal()) };
     /** @type {Progress} */
-    const detail = { ...where, showsSolution: this.#showsSolution, isDone, stars, answers: this.#answers };
+    const detail = { ...where, showsSolution: this.#showsSolution, isDone: isDone(), stars, answers: this.#answers };
     this.#host.dispatchEvent(new CustomEvent('lab-lesson', { detail, bubbles: true }));
+    // The page may have added the answers of an earlier visit.
+    if (!detail.isDone && isDone()) this.#announce(stars);
   }
 
   /** Makes the element open the run of the selected card. */
