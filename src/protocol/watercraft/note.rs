@@ -209,7 +209,7 @@ pub enum Note {
     SkipsChange(NodeId),
     /// Cannot apply its host's change, because their registers differed before it.
     MissesChanges(NodeId),
-    /// Merges a register that changes no value.
+    /// As host, merges a register that changes no value.
     KeepsValues(NodeId),
     /// As host, applies a deletion that does not cover the key's current value.
     KeepsKey {

@@ -97,7 +97,9 @@ pub fn handle_register(
         }
         Update::Exchange { round, is_answer, copy } => {
             let Some(theirs) = copy.with_versions() else { return out.note(Note::MakesNoSense(from)) };
-            out.note(if merge(state, &theirs) { Note::RecoversKeys(from) } else { Note::KeepsValues(from) });
+            if merge(state, &theirs) {
+                out.note(Note::RecoversKeys(from));
+            }
             majority::handle_exchange(state, from, *round, *is_answer, out);
         }
     }
