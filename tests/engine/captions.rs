@@ -393,6 +393,19 @@ fn two_leaders_of_one_term_are_in_the_past_tense() {
 }
 
 #[test]
+fn a_restarted_node_says_why_it_lacks_its_earlier_broadcasts() {
+    let mut lab = played(
+        "protocol pocket\nnodes A B C D\nat 5s broadcast hello at A\nat 9s crash C\nat 10s broadcast news at A\n\
+         at 25s restart C\nrun 60s",
+    );
+    let caption = table(&mut *lab, "C receives the missed “news”");
+    assert!(caption.text.contains("that it had before its restart are not delivered twice."), "{caption:#?}");
+    let last = lab.status().frames;
+    let health = lab.health(last).expect("the sockets assess their cluster");
+    assert!(health.text.ends_with(". What C had before restarting is not delivered twice."), "{}", health.text);
+}
+
+#[test]
 fn a_socket_that_fails_beside_a_newer_one_is_called_the_old_one() {
     let mut lab = played(
         "protocol pocket\nnodes A B C D\nspacing 0ms\nnetwork latency=300ms\n\

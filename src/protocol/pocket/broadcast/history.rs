@@ -80,6 +80,11 @@ impl Broadcasts {
         self.known.contains(&id)
     }
 
+    /// Whether it still remembers the id of every broadcast since the node's start.
+    pub(super) fn is_complete(&self) -> bool {
+        self.known.len() < KNOWN_MAX
+    }
+
     /// Stores a broadcast and marks its id as seen. Returns the one that it evicts.
     pub(super) fn keep(&mut self, record: Broadcast) -> Option<Broadcast> {
         if !self.knows(record.id) {

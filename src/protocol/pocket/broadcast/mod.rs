@@ -22,9 +22,14 @@ pub use history::{Broadcast, Broadcasts, Neighbour, Sending};
 const OFFER_STEPS_MAX: u16 = 8;
 
 impl Net {
-    /// The broadcasts that this node knows, oldest first.
+    /// The latest broadcasts that this node has sent or received since its start, oldest first.
     pub fn broadcasts(&self) -> &[Broadcast] {
         self.broadcasts.kept()
+    }
+
+    /// Whether its archive has a broadcast from before its restart, which no peer sends it again.
+    pub(crate) fn has_broadcasts_before_restart(&self) -> bool {
+        self.broadcasts.is_complete() && self.catch_up.archive.ids().any(|id| !self.broadcasts.knows(id))
     }
 
     /// How many broadcasts this node has initiated since its start.

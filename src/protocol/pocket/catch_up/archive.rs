@@ -63,7 +63,7 @@ impl Archive {
         self.evicted.insert(lowest.source, lowest);
     }
 
-    fn ids(&self) -> impl Iterator<Item = BroadcastId> {
+    pub(crate) fn ids(&self) -> impl Iterator<Item = BroadcastId> {
         self.broadcasts.iter().map(|(id, _)| *id)
     }
 

@@ -63,5 +63,10 @@ fn assess_sockets<P: Describe>(cluster: &ClusterView<'_, Socketed<P>>, deaf: &[N
     if !away.is_empty() {
         why += &format!(", and carry on without {}", cluster.list(&away));
     }
+    let restarted = cluster.active().filter(|(_, state)| state.net.has_broadcasts_before_restart());
+    let restarted: Vec<NodeId> = restarted.map(|(node, _)| node).collect();
+    if !restarted.is_empty() {
+        why += &format!(". What {} had before restarting is not delivered twice", cluster.list(&restarted));
+    }
     Working.because("Messages get through", why)
 }

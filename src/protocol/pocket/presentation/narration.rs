@@ -97,10 +97,18 @@ pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase 
         }
         NetNote::Broadcast(about) => {
             let mut phrase = narrate(note, roster);
+            let is_restarted = net.is_some_and(Net::has_broadcasts_before_restart);
             let (id, plain) = match about {
                 BroadcastNote::Broadcasts { id, .. } => (id, "@ ~send out “$2” to all nodes"),
                 BroadcastNote::Hears { id, is_new: true, .. } => {
                     (id, "@ ~receive “$3”. it ^be a broadcast, meant for every node")
+                }
+                BroadcastNote::HearsMissed { id, .. } if is_restarted => {
+                    phrase.template = "@ ~receive the missed $0. it ^come from $1";
+                    (
+                        id,
+                        "@ ~receive the missed “$2”. the broadcasts that ~it had before ~its restart *be not delivered twice",
+                    )
                 }
                 BroadcastNote::HearsMissed { id, .. } => {
                     (id, "@ ~catch up on “$2”. nodes *keep recent broadcasts for peers that missed them")
