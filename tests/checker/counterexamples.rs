@@ -153,7 +153,7 @@ fn quick_counterexamples_are_found_and_proved_again() {
 fn a_start_state_that_names_a_rule_leads_to_an_early_counterexample() {
     // 50 of the systematic strategy, and those of the random runs, which begin 14 later.
     const SLICES_MAX: usize = 50 + 36;
-    // The user's own rules have no lease, and are searched first.
+    // The user's own rules have no lease, and so no stale read. They are searched first.
     const OWN_RULES_SLICES: usize = 240;
     for (protocol, rule, start) in [
         ("itchain", "count_anew", "bridge"),
@@ -164,7 +164,10 @@ fn a_start_state_that_names_a_rule_leads_to_an_early_counterexample() {
         let asked = Query { protocol: protocol.to_owned(), off: vec![rule.to_owned()], ..Query::default() };
         // A replayable search has all start states from the beginning, but the lease's counterexample cannot be replayed.
         let (search, slices_max) = match start {
-            "lease" => (Search::with(protocol::registry(), &asked), OWN_RULES_SLICES + SLICES_MAX),
+            "lease" => {
+                let stale_read = Query { properties: vec!["linearizability".to_owned()], ..asked };
+                (Search::with(protocol::registry(), &stale_read), OWN_RULES_SLICES + SLICES_MAX)
+            }
             _ => (Search::replayable(protocol::registry(), &asked), SLICES_MAX),
         };
         let mut search = search.expect("the rule exists");

@@ -40,6 +40,15 @@ fn a_failure_with_the_users_own_rules_comes_first() {
 }
 
 #[test]
+fn without_commits_an_acknowledged_write_is_lost_with_the_default_timers() {
+    for own_rules in [&[][..], HOME] {
+        let (script, report) = first_failure(&without("raft", "commit", own_rules));
+        assert!(script.contains("property leader_completeness") && !script.contains("params"), "{script}");
+        assert_eq!((report.other_rules, report.settings), (Vec::new(), Vec::new()));
+    }
+}
+
+#[test]
 fn a_result_with_other_rules_begins_by_naming_all_of_them() {
     let (_, report) = first_failure(&Query { start_state: "paper".into(), ..without("raft", "vote_once", &[]) });
     let info = registry().info("raft").expect("it is built in");

@@ -279,4 +279,10 @@ pub enum Note {
         key: Arc<str>,
         limit: usize,
     },
+    LacksAcknowledged {
+        leader: NodeId,
+        term: Term,
+        index: Index,
+        acknowledged_in: Term,
+    },
 }

@@ -394,6 +394,11 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             &[leader, term, index, committed_in],
         )
         .label("committed entry missing"),
+        Note::LacksAcknowledged { leader, term, index, acknowledged_in } => say(
+            "an acknowledged write is lost. $0 led term $1 without entry $2, which was acknowledged in term $3",
+            &[leader, term, index, acknowledged_in],
+        )
+        .label("acknowledged write lost"),
         Note::AppliedOther { node, index } => {
             say("$0 applied a different entry at index $1. another one had been applied there before", &[node, index])
                 .label("states diverge")

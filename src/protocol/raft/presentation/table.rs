@@ -215,16 +215,6 @@ pub static SEARCH_STARTS: &[SearchStart] = &[
         window_ms: 10_000,
     },
     SearchStart {
-        id: "leader",
-        title: "a leader whose timers are short",
-        script: "nodes a b c\nspacing 0ms\n\
-                 params heartbeat=40ms no_leader=120ms spread=120ms election=60ms stagger=50ms\n\
-                 at 900ms write x=0 to a\nrun 1s",
-        asks: &["write x=1", "read x"],
-        steps: &[],
-        window_ms: 500,
-    },
-    SearchStart {
         id: "commit",
         title: "a leader that has committed a write",
         script: "nodes a b c\nspacing 0ms\nrules ladder paper +read_index\n\
@@ -232,6 +222,14 @@ pub static SEARCH_STARTS: &[SearchStart] = &[
         asks: &["write x=2", "read x"],
         steps: &[("timers", 3), ("crashes", 1), ("restarts", 1), ("requests", 2)],
         window_ms: 0,
+    },
+    SearchStart {
+        id: "leader",
+        title: "a leader that has replicated a write",
+        script: "nodes a b c\nspacing 0ms\nat 0ms force no_leader at a\nat 900ms write x=0 to a\nrun 1s",
+        asks: &["write x=1", "read x"],
+        steps: &[],
+        window_ms: 10_000,
     },
     SearchStart {
         id: "rivals",
@@ -318,6 +316,15 @@ pub static SEARCH_STARTS: &[SearchStart] = &[
         asks: &["write x=2"],
         steps: &[("timers", 1), ("requests", 1)],
         window_ms: 0,
+    },
+    // Without commits nothing is applied, so any read would fail first and hide the lost write.
+    SearchStart {
+        id: "alone",
+        title: "a leader that has just been cut off",
+        script: "nodes a b c\nspacing 0ms\nrules +commit\nat 0ms force no_leader at a\nat 1s cut a\nrun 1s",
+        asks: &["write x=1"],
+        steps: &[("requests", 1)],
+        window_ms: 10_000,
     },
     // By default, timeouts that are not randomized still differ by `stagger`, which hides what the rule is for.
     SearchStart {

@@ -7,6 +7,7 @@ mod by_term;
 mod history;
 mod log_digests;
 mod operation;
+mod uncommitted;
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -15,7 +16,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::clients::response::Response;
 use crate::collections::SortedMap;
-use crate::node::{ClusterView, Finding, NodeId, Observation, Property, Requirement, Sometimes, fingerprint_of};
+use crate::node::{
+    AnswerKind, ClusterView, Finding, NodeId, Observation, Property, Requirement, Sometimes, fingerprint_of,
+};
 
 use super::Raft;
 use super::message::Request;
@@ -26,6 +29,7 @@ use super::state::{Role, State};
 use by_term::ByTerm;
 use history::{History, Linearizability};
 use log_digests::{EntrySummary, LogDigests};
+use uncommitted::UncommittedWrites;
 
 pub use operation::{held_after, key_of};
 
@@ -56,9 +60,10 @@ pub static PROPERTIES: &[Property<Raft>] = &[
     Property {
         id: "leader_completeness",
         title: "Leader completeness",
-        help: "Every leader has all entries committed in earlier terms. When terms are off, there are no such entries.",
+        help: "Every leader has all entries that were committed or acknowledged in earlier terms. When terms are off, \
+               there are no such entries, and the ladder’s steps before commitment promise nothing for a write.",
         demand: Requirement::Always,
-        check: &|cluster| finding_for(cluster, Invariant::LeaderCompleteness),
+        check: &leader_completeness,
     },
     Property {
         id: "state_machine_safety",
@@ -127,6 +132,8 @@ enum Invariant {
     LogMatching,
     LeaderCompleteness,
     StateMachineSafety,
+    /// Leader Completeness for the [writes that are never committed](uncommitted).
+    AcknowledgedWrites,
 }
 
 impl Invariant {
@@ -136,7 +143,7 @@ impl Invariant {
             Self::ElectionSafety => "election_safety",
             Self::LeaderAppendOnly => "leader_append_only",
             Self::LogMatching => "log_matching",
-            Self::LeaderCompleteness => "leader_completeness",
+            Self::LeaderCompleteness | Self::AcknowledgedWrites => "leader_completeness",
             Self::StateMachineSafety => "state_machine_safety",
         }
     }
@@ -146,7 +153,7 @@ impl Invariant {
         match self {
             Self::ElectionSafety => &["role", "term"],
             Self::LeaderAppendOnly | Self::LogMatching => &["log"],
-            Self::LeaderCompleteness => &["role", "log"],
+            Self::LeaderCompleteness | Self::AcknowledgedWrites => &["role", "log"],
             Self::StateMachineSafety => &["log", "applied"],
         }
     }
@@ -190,6 +197,7 @@ pub struct Observer {
     committed: Arc<LogDigests>,
     /// The last index that was committed in each term.
     committed_in: ByTerm<Index>,
+    uncommitted: UncommittedWrites,
     violations: SortedMap<Invariant, Violation>,
     history: Arc<History>,
 }
@@ -201,7 +209,14 @@ impl Observer {
             Observation::Asked { node, request } => Arc::make_mut(&mut self.history).ask(node, request),
             Observation::State { node, state } => self.observe_state(node, state),
             Observation::Answered { node, request, answer } => {
-                Arc::make_mut(&mut self.history).answer(node, request, answer)
+                Arc::make_mut(&mut self.history).answer(node, request, answer);
+                if let Request::Write { command, .. } = request
+                    && answer.kind() == AnswerKind::Done
+                    && self.uncommitted.acknowledge(command)
+                {
+                    let leaders = Vec::from_iter(self.nodes.iter().filter(|(_, it)| it.leads).map(|(node, _)| *node));
+                    leaders.into_iter().for_each(|leader| self.check_acknowledged_writes(leader));
+                }
             }
             Observation::Ended { node } => {
                 self.nodes.remove(&node);
@@ -229,6 +244,7 @@ impl Observer {
         }
         if !is_asked(Invariant::LeaderCompleteness) {
             self.committed_in = ByTerm::default();
+            self.uncommitted = UncommittedWrites::default();
             if !is_asked(Invariant::StateMachineSafety) {
                 self.committed = Arc::default();
             }
@@ -256,6 +272,10 @@ impl Observer {
                 let why = Note::LeaderRemoved { leader: node, behind: first_new - 1 };
                 self.record_violation(Invariant::LeaderAppendOnly, why, &[node]);
             }
+            if has_led && first_new == state.log.last_index() {
+                self.uncommitted.append(state);
+            }
+            self.check_acknowledged_writes(node);
         }
         self.check_log_matching(node, first_new);
         let has_committed = self.check_state_machine_safety(node, was_applied);
@@ -352,6 +372,13 @@ impl Observer {
         self.record_violation(Invariant::LeaderCompleteness, why, &[leader]);
     }
 
+    fn check_acknowledged_writes(&mut self, leader: NodeId) {
+        let Some(ObservedNode { term, log, .. }) = self.nodes.get(&leader).map(Arc::as_ref) else { return };
+        let Some(write) = self.uncommitted.first_missing(*term, log) else { return };
+        let why = Note::LacksAcknowledged { leader, term: *term, index: write.index, acknowledged_in: write.term };
+        self.record_violation(Invariant::AcknowledgedWrites, why, &[leader]);
+    }
+
     fn record_violation(&mut self, invariant: Invariant, why: Note, nodes: &[NodeId]) {
         if !self.violations.contains_key(&invariant) {
             let witnesses = nodes.iter().filter_map(|node| Some((*node, self.nodes.get(node)?.fingerprint))).collect();
@@ -374,6 +401,13 @@ fn finding_for(cluster: &ClusterView<'_, Raft>, invariant: Invariant) -> Finding
     let nodes = witnesses.iter().filter_map(still);
     let cells = nodes.flat_map(|node| invariant.columns().iter().map(move |column| (node, *column))).collect();
     Finding::Broken { why: why.clone(), cells }
+}
+
+fn leader_completeness(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
+    match finding_for(cluster, Invariant::LeaderCompleteness) {
+        Finding::Holds if cluster.rules.promises_durability() => finding_for(cluster, Invariant::AcknowledgedWrites),
+        finding => finding,
+    }
 }
 
 fn available(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {

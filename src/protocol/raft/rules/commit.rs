@@ -19,6 +19,12 @@ impl Rules {
         self.commit
     }
 
+    /// Whether an acknowledged write has to survive a change of leader. Only the ladder's steps before commitment, which
+    /// have neither of these rules, promise no more than that the leader has stored it.
+    pub fn promises_durability(&self) -> bool {
+        self.commit || self.own_term_commit
+    }
+
     /// The new commit index of a follower whose log matches the leader's up to `match_index`, if it advances.
     pub fn follower_commit_index(&self, own: Index, leader_commit: Index, match_index: Index) -> Option<Index> {
         let commit_index = leader_commit.min(match_index);
