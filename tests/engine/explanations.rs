@@ -396,6 +396,31 @@ fn a_table_in_which_a_node_leads_does_not_end_with_its_resignation() {
 }
 
 #[test]
+fn the_text_of_a_missed_deadline_ends_in_the_term_of_its_table() {
+    for end_ms in (30_000..30_600).step_by(150) {
+        let mut lab = played(&format!(
+            "protocol raft\nnodes a b c\nspacing 0ms\nrules -random_timers\nparams stagger=0ms\nseed 1\n\
+             run {end_ms}ms\nexpect property available\n"
+        ));
+        let table = explain(&*lab).tables.pop().expect("the failure has a table");
+        lab.seek(table.frame, None).expect("the run has this frame");
+        let column = lab.setup().columns.iter().position(|it| it.id == "term").expect("Raft has terms");
+        let term = &lab.frame(None).rows[0].cells[column].text;
+        let (_, last) = table.text.rsplit_once("term ").expect("the text names a term");
+        assert_eq!(last.split([' ', '.']).next(), Some(&**term), "{}", table.text);
+    }
+}
+
+#[test]
+fn what_a_node_does_only_if_the_rule_comes_late_is_not_promised_for_a_replay() {
+    let script = "protocol raft\nnodes a b c\nspacing 0ms\nrules -commit -read_index\nseed 1\nat 0s force no_leader at a\n\
+        at 900ms write x=0 to b\nat 2s read x at a\nrun 3s\nexpect property linearizability\n\
+        verdict broken, fixed by commit\n";
+    let instead = Vec::from_iter(explain(&*played(script)).chain.into_iter().map(|event| event.instead)).concat();
+    assert!(instead.starts_with("With the rule on from this step, a commits x=0 at index 1"), "{instead}");
+}
+
+#[test]
 fn elections_that_keep_ending_in_a_tie_get_a_table_in_their_first_term() {
     let script = "protocol raft\nnodes a b c\nspacing 0ms\nrules -random_timers\nparams stagger=0ms\nseed 1\nrun 63s\n\
         expect property available\n";

@@ -136,13 +136,14 @@ impl Builder<'_> {
 
     /// What the good run does instead, if the turning point is among these steps.
     fn instead(&self, group: &[usize]) -> Option<Remark> {
-        let Turn { index, difference, evidence, good } = self.findings.turn.as_ref()?;
+        let Turn { index, difference, evidence, good, is_only_from_here } = self.findings.turn.as_ref()?;
         let frame = self.past.records[*index].frame;
         let remark = || Remark::Instead {
             frame,
             difference: difference.clone(),
             evidence: *evidence,
             variation: good.variation.clone(),
+            is_only_from_here: *is_only_from_here,
         };
         group.contains(index).then(remark)
     }

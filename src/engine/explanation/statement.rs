@@ -175,8 +175,9 @@ pub enum Remark {
     /// The settings at the failure have this configuration warning.
     Warning(String),
     /// A variation that does not have the failure differs at this step. With `evidence` for its stretch it does not
-    /// have the failure either, but it does if this step is left out of that stretch.
-    Instead { frame: usize, difference: Difference, variation: Variation, evidence: Stretch },
+    /// have the failure either, but it does if this step is left out of that stretch. With `is_only_from_here`, the
+    /// run that has the variation's rules from its start does not have that other step.
+    Instead { frame: usize, difference: Difference, variation: Variation, evidence: Stretch, is_only_from_here: bool },
 }
 
 /// How a variation differs at a step of the failing run.

@@ -1,5 +1,5 @@
 //! The tables that explain a failure. Their captions share out the lines of the chain, in order. They add only a step
-//! that the chain omits although it undoes a change of leadership, because the caption would contradict its table.
+//! that the chain omits although it undoes a change of leadership or begins the table's term, because the caption would contradict its table.
 
 use std::ops::Range;
 
@@ -94,6 +94,9 @@ fn table(writer: Writer<'_>, lines: &[Line], range: Range<usize>, outline: &Outl
     };
     let mut sentences = Vec::new();
     for index in range.clone() {
+        if matches!(lines[index].subject, Subject::Deadline { .. }) {
+            sentences.extend(later_term(writer, &lines[range.start..index], event.last_frame));
+        }
         sentences.push(text_of(index));
         if index + 1 < range.end {
             sentences.extend(later_roles(writer, &lines[index..range.end], event.last_frame));
@@ -137,12 +140,27 @@ fn later_roles(writer: Writer<'_>, lines: &[Line], frame: usize) -> Vec<String> 
         let mut later_steps = lines[1..].iter().flat_map(Line::steps).map(|it| record_at(writer.records, it.frame));
         let last = writer.records.iter().filter(|it| it.frame <= frame).rfind(is_change)?;
         let is_omitted = !later_steps.any(|it| is_change(&it)) && leads_after(last) != leads_after(own);
-        (is_omitted && last.kind == Kind::Step && last.notes().next().is_some()).then(|| {
-            let subject = Subject::Steps(vec![acts::of_step(last, writer.failure, Verbosity::Brief)]);
-            format!("Later, {}.", headline(writer, &Line { subject, remarks: Vec::new() }))
-        })
+        later(writer, last).filter(|_| is_omitted)
     };
     lines[0].steps().iter().filter_map(|step| later_role(record_at(writer.records, step.frame))).collect()
+}
+
+/// The step that begins the highest term by `frame`, if these lines end in an earlier one.
+fn later_term(writer: Writer<'_>, lines: &[Line], frame: usize) -> Option<String> {
+    let steps = || lines.iter().flat_map(Line::steps);
+    let described_term = steps().map(|step| record_at(writer.records, step.frame).term()).max()?;
+    let last_frame = steps().next_back()?.frame;
+    let omitted = writer.records.iter().filter(|record| (last_frame + 1..=frame).contains(&record.frame));
+    let first = omitted.rev().max_by_key(|record| record.term()).filter(|record| record.term() > described_term)?;
+    later(writer, first)
+}
+
+/// The sentence about a step that no line has, if the step has a note.
+fn later(writer: Writer<'_>, record: &Record) -> Option<String> {
+    (record.kind == Kind::Step && record.notes().next().is_some()).then(|| {
+        let subject = Subject::Steps(vec![acts::of_step(record, writer.failure, Verbosity::Brief)]);
+        format!("Later, {}.", headline(writer, &Line { subject, remarks: Vec::new() }))
+    })
 }
 
 /// The frame of the turning point and what is wrong there, if a line has it.

@@ -10,8 +10,10 @@
 //!
 //! A failure that no rule prevents has no turning point, because a fault is a condition that the protocol should survive.
 
+use super::acts::note_act;
 use super::contrast::{self, BothWays};
-use super::record::index_of;
+use super::phrases::of_act;
+use super::record::{Record, index_of, record_at};
 use super::rerun::{GoodRun, Reruns};
 use super::statement::{Act, Aspect, Difference, Stretch, Variation};
 use crate::erased::Erased;
@@ -28,6 +30,9 @@ pub(super) struct Turn {
     pub evidence: Stretch,
     /// The run that has the fix from the first of those steps on.
     pub good: GoodRun,
+    /// Whether the run that has the fix from its start lacks what that run does at this step, for example because its
+    /// entries have other indices.
+    pub is_only_from_here: bool,
 }
 
 pub(super) async fn find(
@@ -45,7 +50,7 @@ pub(super) async fn find(
         stretch = search.stretch(witnesses).await?;
     }
     let turn = search.turn(stretch).await?;
-    (!search.is_artefact(&turn).await).then_some(turn)
+    search.compared_with_whole_fix(turn).await
 }
 
 /// The frames of the failing run's steps that the fix would change.
@@ -169,25 +174,36 @@ impl Search<'_> {
             let sequels: Vec<_> = contrast::sequels(own, fixed, &step, failure).take(SEQUELS_MAX).collect();
             for (sequel, difference) in sequels {
                 if let Some(evidence) = self.evidence_for(sequel, frame).await {
-                    return Some(Turn { index: index_of(&past.records, sequel)?, difference, evidence, good });
+                    let index = index_of(&past.records, sequel)?;
+                    return Some(Turn { index, difference, evidence, good, is_only_from_here: false });
                 }
             }
         }
-        Some(Turn { index, difference: difference?, evidence, good })
+        Some(Turn { index, difference: difference?, evidence, good, is_only_from_here: false })
     }
 
     /// A fix that comes late can meet a state that it would never have produced, and then do what correct code never
-    /// does. That shows if the run with the fix from its start has the same step, but nowhere has the notes that are due.
-    async fn is_artefact(&self, turn: &Turn) -> bool {
+    /// does. That shows if the run with the fix from its start has the same step, but nowhere has the kind of note that
+    /// is due. The result is then `None`.
+    async fn compared_with_whole_fix(&self, turn: Turn) -> Option<Turn> {
         let own = &self.reruns.past.records[turn.index];
-        let Difference::Otherwise { other, .. } = &turn.difference else { return false };
-        let Some(Act::Note { kind, .. }) = other.acts.first() else { return false };
+        let Difference::Otherwise { other, .. } = &turn.difference else { return Some(turn) };
+        let Some(act @ Act::Note { kind, .. }) = other.acts.first() else { return Some(turn) };
         if self.suspects.first() == Some(&turn.evidence.first_frame) {
-            return false;
+            return Some(turn);
         }
-        let Some(whole) = self.reruns.good_run(self.fix.clone()).await else { return false };
-        whole.records.iter().any(|it| it.has_input_of(own))
-            && whole.records.iter().all(|it| !it.note_kinds().contains(kind))
+        let Some(whole) = self.reruns.good_run(self.fix.clone()).await else { return Some(turn) };
+        let is_artefact = whole.records.iter().any(|it| it.has_input_of(own))
+            && whole.records.iter().all(|it| !it.note_kinds().contains(kind));
+        // Equal notes may name different entries, because a phrase looks those up in the node's state.
+        let failure = self.reruns.failure;
+        let due = of_act(record_at(&turn.good.records, other.frame), act, failure);
+        let has_due = |record: &Record| {
+            let mut notes = (0..record.step.notes.len()).map(|index| note_act(record, index));
+            record.step.node == other.node && notes.any(|note| of_act(record, &note, failure) == due)
+        };
+        let is_only_from_here = !whole.records.iter().any(has_due);
+        (!is_artefact).then_some(Turn { is_only_from_here, ..turn })
     }
 
     /// A stretch from `first_frame` that prevents the failure, but not without the step of `frame`.

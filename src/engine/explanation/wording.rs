@@ -257,8 +257,9 @@ impl Writer<'_> {
                 self.text(self.phrases(self.good, step), &prefix)
             }
             Remark::Warning(warning) => warning.clone(),
-            Remark::Instead { frame, difference, variation, .. } => {
-                self.instead(record_at(self.records, *frame), difference, with_rules(variation))
+            Remark::Instead { frame, difference, variation, is_only_from_here, .. } => {
+                let start = if *is_only_from_here { " from this step" } else { "" };
+                self.instead(record_at(self.records, *frame), difference, &format!("{}{start}", with_rules(variation)))
             }
         }
     }

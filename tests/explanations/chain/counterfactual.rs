@@ -35,7 +35,7 @@ pub fn check(chain: &Chain, report: &mut Report) {
         }
         for remark in &line.remarks {
             match remark {
-                Remark::Instead { frame, difference, variation, evidence } => {
+                Remark::Instead { frame, difference, variation, evidence, .. } => {
                     report.add(Check::TurningPoint, &text, turning_point(chain, *frame, variation, *evidence));
                     report.add(Check::Instead, &text, instead(chain, line, *frame, difference, variation));
                 }
