@@ -59,10 +59,7 @@ test('each ending has a heading, and the core’s summary with the property’s 
   });
   assert.equal(described('fewest', { found }).title, 'Found a counterexample: 2 steps');
   const tuned = { found: { ...found, lines: [] }, report: { otherRules: ['-redial'], settings: ['spread=0s'] } };
-  assert.equal(
-    described('fewest', tuned).title,
-    'Found a counterexample: no further steps, with redial off and spread=0s',
-  );
+  assert.equal(described('fewest', tuned).title, 'Found a counterexample');
   assert.equal(othersWords(2, 'One host'), '2 runs fail with the rule on, too. The first breaks “One host”.');
   assert.equal(described('none', { report: { bounds: { nodes: 4 } } }).title, 'None within these bounds, with 4 nodes');
   assert.deepEqual(described('none up to'), { sign: '…', title: 'None found', words: 'No counterexample found.' });

@@ -38,8 +38,8 @@ export function plainTitle({ title, parsed, rules, properties }) {
   const clauses = parsed.title.map(({ text, without, property }) => {
     if (named(rules, without)) return `Without ${named(rules, without)}`;
     const violated = named(properties, [property]);
-    // The settings that the failure needs may follow.
-    return violated ? `${violated} is violated${text.slice(`${property} breaks`.length)}` : text;
+    // The settings that the failure needs may follow. Its explanation describes them.
+    return violated ? `${violated} is violated` : text;
   });
   return parsed.title.every(({ text }, at) => text === clauses[at]) ? title : clauses.join(': ');
 }

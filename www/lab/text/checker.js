@@ -3,7 +3,6 @@
  * the progress line, the heading, and the text for alternatives and knowledge, which only the page has.
  */
 
-import { alsoNeeded } from './counterexample.js';
 import { count } from './format.js';
 
 /** @typedef {import('../engine/messages.js').SearchStatus} SearchStatus */
@@ -43,9 +42,8 @@ export function endingWords({ ending, found, summary, report, conclusion }, titl
     const noun = id ? 'counterexample' : 'run';
     const kind = ending === 'shortest' ? `Shortest ${noun}` : `Found a ${noun}`;
     // The start state may have faults of its own.
-    const length = found.lines.length === 0 ? 'no further steps' : lengths(found.lines.length);
-    const needs = alsoNeeded([...report.otherRules, ...report.settings]);
-    return { sign: id ? '✕' : '✓', title: `${kind}: ${length}${needs}`, words };
+    const title = found.lines.length === 0 ? kind : `${kind}: ${lengths(found.lines.length)}`;
+    return { sign: id ? '✕' : '✓', title, words };
   }
   const size = report.bounds?.nodes ? `, with ${count(report.bounds.nodes, 'node')}` : '';
   const holds = conclusion.verdict === 'held';

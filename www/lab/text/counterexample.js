@@ -17,7 +17,7 @@ const STATES = /** @type {const} */ ([
  * The clause that names the further causes of a counterexample; empty if it has none.
  * @param {string[]} needs - switches and settings as in a script, such as `-redial` and `spread=0s`
  */
-export function alsoNeeded(needs) {
+function alsoNeeded(needs) {
   const settings = needs.filter((need) => !/^[-+]/.test(need));
   const isCounted = needs.length - settings.length > NAMED_MAX;
   const switches = STATES.flatMap(([sign, state]) => {

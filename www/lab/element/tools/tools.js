@@ -40,13 +40,23 @@ export function drawTools(scene) {
   revealEffect(scene);
 }
 
-/** The home screen's cluster starts without some rules, which its visitor has not turned off. @param {Scene} scene */
+/**
+ * The home screen's cluster starts without some rules, which its visitor has not turned off. So may a counterexample,
+ * which is about the rules in its title. Only the tooltip and the description name those others.
+ * @param {Scene} scene
+ */
 function drawRulesOff({ lab, shown, layout: { rulesOff: badge }, model: { frame } }) {
   once(badge, frame.rules.map(Number).join(''), () => {
-    const given = shown.home ? rulesOff(lab.setup, lab.frame({ frame: 0 }).rules) : [];
-    const off = rulesOff(lab.setup, frame.rules).filter((rule) => !given.includes(rule));
+    const { finding, title: clauses } = lab.setup.parsed;
+    const tested = finding ? clauses.flatMap(({ without }) => without) : [];
+    const atStart = shown.home || tested.length > 0 ? rulesOff(lab.setup, lab.frame({ frame: 0 }).rules) : [];
+    const given = atStart.filter(({ id }) => !tested.includes(id));
+    const all = rulesOff(lab.setup, frame.rules);
+    const off = all.filter((rule) => !given.includes(rule));
+    const others = all.filter((rule) => given.includes(rule));
     show(badge, off.length > 0);
-    badge.title = off.map(({ title }) => `Off: ${title}`).join('\n');
+    const lines = [...off.map(({ title }) => `Off: ${title}`), ...others.map(({ title }) => `Also off: ${title}`)];
+    badge.title = lines.join('\n');
     badge.replaceChildren(icon('off'), h('b', { text: `${count(off.length, 'rule')} off` }));
   });
 }
