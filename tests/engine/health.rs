@@ -190,6 +190,33 @@ fn a_cluster_that_violates_an_invariant_is_never_plainly_working() {
 }
 
 #[test]
+fn the_headline_of_an_outage_does_not_deny_a_leader_that_the_table_shows() {
+    let paper = "raft\nrules -pre_vote -check_quorum -leader_stickiness\nat 0s force no_leader at a";
+    for faults in [&["partition a b c | d e", "pause b"][..], &["crash b", "crash c", "pause a"]] {
+        let health = now(&mut *after(paper, faults));
+        assert_eq!((health.status, &*health.headline), (Unavailable, "No write can commit"), "{faults:?}");
+    }
+}
+
+#[test]
+fn a_group_has_not_recovered_while_a_peer_has_old_values() {
+    for sets in ["at 20s set x 1 at a\nat 20s set x 2 at c", "at 20s set x 1 at a", "at 20s set x 2 at c"] {
+        for latency_ms in [20, 300] {
+            let mut lab = played(&format!(
+                "protocol watercraft\nnodes a b c d\nspacing 0ms\nnetwork latency={latency_ms}ms\n\
+                 at 5s partition a b | c d\n{sets}\nat 25s merge\nrun 70s"
+            ));
+            let health = now(&mut *lab);
+            assert_eq!(health.status, Working);
+            let column = lab.setup().columns.iter().position(|it| it.id == "register").expect("it has a register");
+            lab.seek(health.since_frame, None).expect("the branch exists");
+            let registers = Vec::from_iter(lab.frame(None).rows.into_iter().map(|row| row.cells[column].text.clone()));
+            assert!(registers.iter().all(|it| *it == registers[0]), "{sets}, {latency_ms} ms: {registers:?}");
+        }
+    }
+}
+
+#[test]
 fn a_large_cluster_recovers_too() {
     let names: Vec<String> = (10..50).map(|number| format!("n{number}")).collect();
     let mut lab = played(&format!("protocol raft\nnodes {}\nat 20s crash leader\nrun 40s", names.join(" ")));

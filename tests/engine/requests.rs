@@ -43,6 +43,41 @@ fn the_write_of_a_deposed_leader_waits_and_is_lost_once_it_is_overwritten() {
     }
 }
 
+/// The labels of the tables that lose data.
+fn loss_labels(lab: &mut dyn Lab) -> Vec<String> {
+    captions(lab).into_iter().filter_map(|it| it.highlight.filter(|it| it.is_data_lost)).map(|it| it.text).collect()
+}
+
+#[test]
+fn only_the_loss_of_an_acknowledged_write_heads_a_table() {
+    let overwritten = format!("{TWO_LEADERS}at 5s merge\nrun 30s");
+    assert_eq!(loss_labels(&mut *played(&format!("{RAFT}{overwritten}"))), [""; 0]);
+
+    let mut lab = played(&format!("{RAFT}at 1.5s rule commit off\n{overwritten}"));
+    assert_eq!(
+        [line(&*lab, 4_900), line(&*lab, 30_000)],
+        ["x=1 stored, x=2 stored, x=3 stored", "x=1 stored, x=2 lost, x=3 stored"]
+    );
+    assert_eq!(loss_labels(&mut *lab), ["Acknowledged write lost"]);
+
+    let split = "at 3s partition A B | C D\nat 20s set x 1 at A\nat 20s set x 2 at C\nat 25s merge\nrun 70s";
+    assert_eq!(loss_labels(&mut *played(&format!("{WATERCRAFT}{split}"))).len(), 1);
+}
+
+#[test]
+fn a_raft_whose_new_leader_lacks_an_acknowledged_write_is_unsafe() {
+    for node in ["A", "B"] {
+        let write = format!("at 2s partition A B | C D E\nat 2s write x=2 to {node}\nat 3s force no_leader at C");
+        let mut lab = played(&format!("{RAFT}at 1.5s rule commit off\n{write}\nat 4s merge\nrun 20s"));
+        let failure = lab.main_failure().expect("C leads without x=2");
+        assert!(failure > lab.frame_at(3_000, Unit::All));
+        let end = lab.status().frame;
+        assert_eq!(lab.health(end).map(|health| health.label), Some("Unsafe"), "written to {node}");
+    }
+    let replicated = "at 2s write x=2 to A\nat 2.5s crash A\nat 3s force no_leader at C";
+    assert_eq!(played(&format!("{RAFT}at 1.5s rule commit off\n{replicated}\nrun 4s")).main_failure(), None);
+}
+
 #[test]
 fn a_write_whose_leader_crashes_is_unknown_until_a_log_decides_it() {
     let lab = played(&format!("{RAFT}at 1.015s crash A\nat 2s force no_leader at B\nrun 4s"));

@@ -96,6 +96,8 @@ pub struct Appearance {
     pub hub_columns: Vec<&'static str>,
     /// The ids of the columns that never change, which a card leaves out first.
     pub constant_columns: Vec<&'static str>,
+    /// The ids of the columns that are on disk only in real time. A crashed real-time node shows them too.
+    pub real_time_durable_columns: Vec<&'static str>,
     /// Whether a card's time has a third decimal where it needs one.
     pub has_fine_times: bool,
 }
@@ -116,6 +118,7 @@ impl Appearance {
             table_columns: Vec::new(),
             hub_columns: Vec::new(),
             constant_columns: Vec::new(),
+            real_time_durable_columns: Vec::new(),
             has_fine_times: false,
         }
     }

@@ -39,7 +39,7 @@ impl HealthStatus {
 
     /// This status with its headline and its reason.
     pub fn because(self, headline: impl Into<String>, why: impl Into<String>) -> Assessment {
-        Assessment { status: self, headline: headline.into(), why: why.into(), lost: None }
+        Assessment { status: self, headline: headline.into(), why: why.into(), lost: None, lagging: None }
     }
 }
 
@@ -54,6 +54,8 @@ pub struct Assessment {
     pub why: String,
     /// A sentence about the confirmed data that is gone, if any.
     pub lost: Option<String>,
+    /// A sentence about the nodes that still give their clients old values, if any. An outage lasts until there are none.
+    pub lagging: Option<String>,
 }
 
 /// The events that are already scheduled.

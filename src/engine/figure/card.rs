@@ -31,9 +31,9 @@ impl Sheet {
         let (kind, words) = card.badge.as_ref().map_or((None, ""), |badge| (Some(badge.kind), badge.text.as_str()));
         let (ground, opacity, sign) = match kind {
             Some(BadgeKind::Fault) => (SLATE, 1.0, ""),
-            Some(BadgeKind::Violation) => (FAILED, 1.0, "✗ "),
+            Some(BadgeKind::Violation | BadgeKind::Loss) => (FAILED, 1.0, "✗ "),
             Some(BadgeKind::Violated) => (FAILED, 0.14, "✗ "),
-            Some(BadgeKind::Outage | BadgeKind::Loss) => ("#d08a1c", 0.22, ""),
+            Some(BadgeKind::Outage) => ("#d08a1c", 0.22, ""),
             Some(BadgeKind::Turn) => ("#8c8878", 0.2, ""),
             Some(BadgeKind::Recovery) => ("", 0.0, "✓ "),
             Some(BadgeKind::Progress) | None => ("", 0.0, ""),

@@ -138,7 +138,8 @@ impl<'c> Cards<'c> {
         for (index, (card, grid)) in self.cards.iter().zip(&grids).enumerate() {
             let mut sheet = self.sheet(index, grid, &cast, width);
             sheet.rule();
-            let is_red = card.badge.as_ref().is_some_and(|badge| badge.kind == BadgeKind::Violation);
+            let is_red =
+                card.badge.as_ref().is_some_and(|it| matches!(it.kind, BadgeKind::Violation | BadgeKind::Loss));
             let failed = if is_red || card.rows.iter().any(|node| card.is_failed(node)) { " failed" } else { "" };
             let _ = write!(
                 out,

@@ -36,10 +36,15 @@ fn at_rest<P: Presentation>(
     let found = on_disk(world, me, machine);
     let showing = found.as_ref().and_then(|state| showing_as(world, me, state));
     let cell = |(index, column): (usize, &ColumnInfo)| match &showing {
-        Some(showing) if column.is_durable => P::cell(showing, index),
+        Some(showing) if is_on_disk(world, me, column) => P::cell(showing, index),
         _ => Content::default(),
     };
     columns.iter().enumerate().map(cell).collect()
+}
+
+fn is_on_disk<P: Presentation>(world: &World<P>, me: NodeId, column: &ColumnInfo) -> bool {
+    let is_saved_in_real_time = P::info(world.rules()).appearance.real_time_durable_columns.contains(&column.id);
+    column.is_durable || (is_saved_in_real_time && world.context(me).is_some_and(|ctx| ctx.is_real_time))
 }
 
 /// The state with which a crashed node would start from its disk.

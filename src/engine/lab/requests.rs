@@ -235,6 +235,12 @@ impl RequestLog {
         (!self.calls.is_empty()).then(|| ShownRequests { omitted: calls.len() - listed.len(), listed })
     }
 
+    /// Whether a request that was shown as done is lost after frame `since` and by `frame`.
+    pub fn loses_acknowledged(&self, since: usize, frame: usize) -> bool {
+        let was_done = |call: &Call| call.outcomes.iter().any(|it| it.state == RequestState::Done && it.frame <= frame);
+        self.sent_by(frame).iter().any(|call| call.loss(since, frame).is_some() && was_done(call))
+    }
+
     /// Says which requests are lost after frame `since` and by `frame`, and why the first one is.
     pub fn losses(&self, since: usize, frame: usize) -> Option<String> {
         let mut lost = self.sent_by(frame).iter().filter_map(|call| Some((call, call.loss(since, frame)?)));

@@ -427,6 +427,9 @@ impl Lab for SimulatedLab {
         {
             caption.highlight = Some(highlight);
         }
+        if self.session.progress[branch].tables.requests.loses_acknowledged(since, frame) {
+            caption.highlight = Some(caption::Highlight::of_loss(caption.highlight.take()));
+        }
         self.session.timeline.seek(shown);
         caption
     }

@@ -8,7 +8,7 @@ use std::hash::Hasher;
 use siphasher::sip::SipHasher13;
 
 use super::{Diagnostic, Lab};
-use crate::view::Row;
+use crate::view::{ColumnInfo, Row};
 
 pub use crate::scenario::{DEEDS, RestoredScript, restore_failure, restore_script_with, restore_words, settings_with};
 
@@ -23,7 +23,8 @@ pub struct BareTable {
 }
 
 /// The fingerprints of some frames of a branch: each covers the time, and every node's name, status and cells in the
-/// columns with these ids. Columns that are added or reordered later do not affect it. The current frame is unchanged.
+/// columns with these ids. Of a crashed node, only the columns that are always durable count.
+/// Columns that are added or reordered later do not affect it. The current frame is unchanged.
 ///
 /// # Errors
 /// The branch, a frame or a column does not exist.
@@ -46,14 +47,15 @@ pub fn view_fingerprints(
         if table.frame != number {
             return Err(Diagnostic::plain(format!("The run ends before frame {number}.")));
         }
-        Ok(fingerprint(lab, &table, &indices))
+        Ok(fingerprint(lab, &table, &known, &indices))
     };
     let fingerprints = frames.iter().map(at).collect();
     lab.seek(shown.frame, Some(shown.branch))?;
     fingerprints
 }
 
-fn fingerprint(lab: &dyn Lab, table: &BareTable, columns: &[usize]) -> u32 {
+fn fingerprint(lab: &dyn Lab, table: &BareTable, known: &[ColumnInfo], columns: &[usize]) -> u32 {
+    let real_time_durable = lab.appearance().real_time_durable_columns;
     let mut hasher = SipHasher13::new();
     let mut add = |text: &str| {
         hasher.write(text.as_bytes());
@@ -64,7 +66,10 @@ fn fingerprint(lab: &dyn Lab, table: &BareTable, columns: &[usize]) -> u32 {
         add(&row.name);
         add(row.status);
         for column in columns {
-            let cell = row.cells.get(*column);
+            let mut cell = row.cells.get(*column);
+            if row.status == "crashed" && known.get(*column).is_some_and(|it| real_time_durable.contains(&it.id)) {
+                cell = None;
+            }
             let stored = cell.and_then(|cell| lab.stored_text(*column, &cell.values));
             add(stored.as_deref().or(cell.map(|cell| &*cell.text)).unwrap_or_default());
         }

@@ -43,6 +43,8 @@ const cellsOf = (lab, id) => {
   return lab.frame().rows.map(({ cells }) => cells[column]?.values.join() ?? '');
 };
 
+const healthOf = (lab) => lab.card({ kind: 'live', frame: lab.status().frame, since: lab.status().frame }).health;
+
 describe('real workers play', { concurrency: 5 }, () => {
   for (const [protocol, names] of Object.entries(STORIES)) {
     for (const name of sampled(names, (_, index) => index === 0)) {
@@ -87,9 +89,24 @@ describe('real workers play', { concurrency: 5 }, () => {
     await lab.act('partition a | b c');
     await until(() => cellsOf(lab, 'host').join() === 'a,b,b');
     for (const line of ['set x 1 at a', 'set x 2 at c', 'append x 3 at c']) await lab.act(line);
-    await untilStatuses('failed,done,done');
+    await untilStatuses('refused,done,done');
+    assert.match(healthOf(lab).text, /A change needs 2 of the first members, so only b and c can make one\./);
     await lab.act('merge');
     await until(() => cellsOf(lab, 'register').join() === 'x=2+3,x=2+3,x=2+3');
+  });
+
+  test('crashes of all peers of WaterCraft, whose registers stay on disk', async (t) => {
+    const { lab, until } = await play(t, 'protocol watercraft\nparams step=300ms\nnodes a b c');
+    await until(() => cellsOf(lab, 'host').join() === 'a,a,a');
+    await lab.act('set x 1 at a');
+    await until(async () => (await lab.clients())[0]?.status === 'done');
+    await until(() => cellsOf(lab, 'register').join() === 'x=1,x=1,x=1');
+    for (const line of ['crash b', 'crash c']) await lab.act(line);
+    await until(() => healthOf(lab).headline === 'No value can be changed');
+    await lab.act('crash a');
+    await until(() => healthOf(lab).headline === 'No node is running');
+    assert.equal(healthOf(lab).text, 'Every node is down. Restart a and b to go on.');
+    assert.deepEqual(cellsOf(lab, 'register'), ['x=1', 'x=1', 'x=1']);
   });
 
   test('no new name while a first member has yet to start', async (t) => {

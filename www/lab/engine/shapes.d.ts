@@ -195,6 +195,10 @@ export type Appearance = {
    */
   constantColumns: Array<string>;
   /**
+   * The ids of the columns that are on disk only in real time. A crashed real-time node shows them too.
+   */
+  realTimeDurableColumns: Array<string>;
+  /**
    * Whether a card's time has a third decimal where it needs one.
    */
   hasFineTimes: boolean;
@@ -1063,7 +1067,7 @@ export type Highlight = {
   /**
    * Its kind.
    */
-  kind: 'fault' | 'recovery' | 'violation' | 'unavailable' | 'split';
+  kind: 'fault' | 'recovery' | 'loss' | 'violation' | 'unavailable' | 'split';
   /**
    * The label, such as `Fault: crash`.
    */
@@ -1073,7 +1077,7 @@ export type Highlight = {
    */
   tookMs: number | null;
   /**
-   * Whether confirmed data was lost before a recovery.
+   * Whether confirmed data is lost.
    */
   isDataLost: boolean;
 };

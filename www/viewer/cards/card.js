@@ -30,7 +30,7 @@ import { renderTable } from '../table/parts.js';
 const HEADINGS = /** @type {const} */ ({
   fault: { card: 'is-fault', label: 'fault', sign: null },
   recovery: { card: 'is-recovery', label: 'recovery', sign: 'tick' },
-  loss: { card: 'is-recovery', label: 'recovery', sign: 'alert' },
+  loss: { card: 'is-failing', label: 'bad', sign: 'alert' },
   outage: { card: 'is-outage', label: 'outage', sign: 'alert' },
   progress: { card: 'is-progress', label: 'progress', sign: null },
   turn: { card: 'is-mistake', label: 'turn', sign: 'branch' },

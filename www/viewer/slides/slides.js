@@ -307,7 +307,8 @@ function drawBar(state, { cards }) {
   /** A pin gives nothing away before its card is revealed. @param {Slide} card @param {number} frame */
   const pinOf = ({ number, headline, badge, prompt }, frame) => {
     const isRevealed = frame <= place.card;
-    const kind = (isRevealed && { violation: 'failure', fault: 'fault' }[String(badge?.kind)]) || 'news';
+    const kind =
+      (isRevealed && { violation: 'failure', loss: 'failure', fault: 'fault' }[String(badge?.kind)]) || 'news';
     const sign = !isRevealed && prompt?.answers.length ? '?' : number;
     const pin = { frame, timeMs: 0, kind, words: isRevealed ? headline : 'not yet revealed', label: '', number: sign };
     return /** @type {import('../bar/timeline.js').Pin} */ (pin);

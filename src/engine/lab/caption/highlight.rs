@@ -14,13 +14,16 @@ use crate::world::{Action, Intervention};
 #[non_exhaustive]
 pub struct Highlight {
     /// Its kind.
-    #[cfg_attr(feature = "typescript", ts(type = "'fault' | 'recovery' | 'violation' | 'unavailable' | 'split'"))]
+    #[cfg_attr(
+        feature = "typescript",
+        ts(type = "'fault' | 'recovery' | 'loss' | 'violation' | 'unavailable' | 'split'")
+    )]
     pub kind: &'static str,
     /// The label, such as `Fault: crash`.
     pub text: String,
     /// How long a recovery took, in milliseconds.
     pub took_ms: Option<f64>,
-    /// Whether confirmed data was lost before a recovery.
+    /// Whether confirmed data is lost.
     pub is_data_lost: bool,
 }
 
@@ -31,6 +34,15 @@ impl Highlight {
 
     pub(crate) fn violation(text: &str) -> Self {
         Self { kind: "violation", text: text.to_owned(), took_ms: None, is_data_lost: false }
+    }
+
+    /// The label of a table in which an acknowledged write is lost, given the one that it would have otherwise.
+    pub(crate) fn of_loss(other: Option<Self>) -> Self {
+        match other {
+            Some(violation) if violation.kind == "violation" => violation,
+            Some(Self { took_ms: Some(took_ms), .. }) => Self::recovery(took_ms as u64, true),
+            _ => Self { kind: "loss", text: "Acknowledged write lost".to_owned(), took_ms: None, is_data_lost: true },
+        }
     }
 
     /// `None` unless the status needs a repair.

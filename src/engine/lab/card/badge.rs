@@ -31,7 +31,7 @@ pub enum BadgeKind {
     Fault,
     /// The cluster works again.
     Recovery,
-    /// It works again, but has lost confirmed data.
+    /// Confirmed data is lost.
     Loss,
     /// It is unavailable or split until it is repaired.
     Outage,
@@ -76,7 +76,7 @@ pub(super) fn choose(
         let kind = match highlight.kind {
             "fault" => BadgeKind::Fault,
             "violation" => BadgeKind::Violation,
-            "recovery" if highlight.is_data_lost => BadgeKind::Loss,
+            _ if highlight.is_data_lost => BadgeKind::Loss,
             "recovery" => BadgeKind::Recovery,
             _ => BadgeKind::Outage,
         };
@@ -84,7 +84,7 @@ pub(super) fn choose(
             return badge(kind, GOES_WRONG);
         }
         let began_ms = frame.time_ms - highlight.took_ms.unwrap_or(0.0);
-        if matches!(kind, BadgeKind::Fault | BadgeKind::Violation)
+        if matches!(kind, BadgeKind::Fault | BadgeKind::Violation | BadgeKind::Loss)
             || (!is_violated && (!request.is_written() || describes_fault(lab, request, began_ms)))
         {
             return badge(kind, &highlight.text);

@@ -159,6 +159,17 @@ impl HealthLog {
         if awaits_founders(scenario, here.world()) {
             assessment = HealthStatus::Recovering.because("The cluster is starting", "Not all nodes have started yet");
         }
+        if assessment.lost.is_some() {
+            assessment.lost = remedy::lost_for_good(here);
+        }
+        let is_outage = self.entries.last().is_some_and(|last| last.outage.is_some());
+        if let Some(lagging) = assessment.lagging.take()
+            && is_outage
+            && assessment.status == HealthStatus::Working
+        {
+            let catching_up = HealthStatus::Recovering.because("Not every node has caught up", lagging);
+            assessment = Assessment { lost: assessment.lost, ..catching_up };
+        }
         let label = caveats::add(&mut assessment, here);
         if is_overdue && assessment.status == HealthStatus::Recovering {
             assessment.headline = "The recovery is overdue".to_owned();

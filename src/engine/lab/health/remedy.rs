@@ -38,14 +38,9 @@ impl Remedy {
     }
 }
 
-/// Repairs that together end this status, and of which none can be left out. Empty if none is needed, or none helps.
-pub(super) fn needed_repairs<P: Presentation>(here: &Cursor<P>, status: HealthStatus) -> Vec<Repair<P>> {
-    if !status.needs_repair() || here.world().roster().len() > SMALL_NODES_MAX {
-        return Vec::new();
-    }
-    let world = here.world();
+/// Those of nodes that have left come last, so such a node is asked back only if the others do not suffice.
+fn possible_repairs<P: Presentation>(world: &World<P>) -> Vec<Repair<P>> {
     let mut repairs = Vec::from_iter(world.network().cuts().next().map(|_| Repair::Heal));
-    // Later repairs are dropped first, so a node that has left is asked back only if the others do not suffice.
     let mut returns = Vec::new();
     for (node, machine) in world.machines().filter(|(_, it)| it.status() == Status::Paused || !it.is_damaged()) {
         let restart = || restarted(world, node, machine).map(|state| Repair::Restart(node, state));
@@ -57,6 +52,22 @@ pub(super) fn needed_repairs<P: Presentation>(here: &Cursor<P>, status: HealthSt
         }
     }
     repairs.append(&mut returns);
+    repairs
+}
+
+/// The sentence about the data that stays lost even if every node that is down restarts from its disk.
+pub(super) fn lost_for_good<P: Presentation>(here: &Cursor<P>) -> Option<String> {
+    let mut restarts = possible_repairs(here.world());
+    restarts.retain(|repair| matches!(repair, Repair::Restart(..)));
+    assess(here, &restarts)?.lost
+}
+
+/// Repairs that together end this status, and of which none can be left out. Empty if none is needed, or none helps.
+pub(super) fn needed_repairs<P: Presentation>(here: &Cursor<P>, status: HealthStatus) -> Vec<Repair<P>> {
+    if !status.needs_repair() || here.world().roster().len() > SMALL_NODES_MAX {
+        return Vec::new();
+    }
+    let mut repairs = possible_repairs(here.world());
     let status_after = |repairs: &[Repair<P>]| assess(here, repairs).map_or(status, |it| it.status);
     let best = status_after(&repairs);
     if best == status || best == HealthStatus::Unavailable {

@@ -32,7 +32,8 @@ pub fn assess(cluster: &Cluster<'_>, in_flight: InFlight<'_>) -> Assessment {
     let mut assessment = match leaders.len() {
         0 if can_recover(cluster, &mut peers, keeps_delivering) => {
             let why = "No leader has a quorum, but enough peers can choose one, at the latest when a transaction waits";
-            Recovering.because("A leader is needed", why)
+            let shows_leader = cluster.running.iter().any(|(node, state)| state.leader() == Some(*node));
+            Recovering.because(if shows_leader { "A new leader is needed" } else { "A leader is needed" }, why)
         }
         // Whether they agree before that connection is closed is a race.
         0 if can_recover(cluster, &mut peers, delivers) => Split.because(

@@ -63,7 +63,8 @@ fn without_leader(cluster: &Cluster<'_>, in_flight: InFlight<'_>) -> Assessment 
     let electable: Vec<(NodeId, &State)> =
         cluster.active().filter(|(node, state)| can_win(cluster, *node, state, may_catch_up(*node, state))).collect();
     if electable.is_empty() {
-        return Unavailable.because("No leader can be elected", obstacle(cluster));
+        let headline = if shows_leader(cluster) { "No write can commit" } else { "No leader can be elected" };
+        return Unavailable.because(headline, obstacle(cluster));
     }
     match leaders.iter().find(|leader| electable.iter().all(|node| is_held(cluster, *node, **leader))) {
         Some((leader, _)) => {
@@ -79,6 +80,11 @@ fn without_leader(cluster: &Cluster<'_>, in_flight: InFlight<'_>) -> Assessment 
             .or_else(|| starvation(cluster, &electable))
             .unwrap_or_else(|| election(cluster, &electable)),
     }
+}
+
+/// Whether a row of the table has the role of leader, even if that node is paused or can commit nothing.
+fn shows_leader(cluster: &Cluster<'_>) -> bool {
+    cluster.running.iter().any(|(_, state)| state.role == Role::Leader)
 }
 
 /// Whether a node accepts the heartbeats of a leader.
@@ -164,7 +170,8 @@ fn election(cluster: &Cluster<'_>, electable: &[(NodeId, &State)]) -> Assessment
         Some((node, _)) => format!("Leader {} reaches no majority", cluster.roster.name(node)),
         None => "No running node leads".to_owned(),
     };
-    Recovering.because("A leader is needed", format!("{cause}, so the next timeout starts an election"))
+    let headline = if shows_leader(cluster) { "A new leader is needed" } else { "A leader is needed" };
+    Recovering.because(headline, format!("{cause}, so the next timeout starts an election"))
 }
 
 /// Why no node can win, by the configuration in the most recent log.

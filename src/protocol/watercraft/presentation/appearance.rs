@@ -25,6 +25,7 @@ pub fn appearance() -> Appearance {
     appearance.link_relation = Some("connection");
     appearance.table_columns = vec!["role", "host", "register"];
     appearance.hub_columns = vec!["host"];
+    appearance.real_time_durable_columns = vec!["register"];
     appearance
 }
 

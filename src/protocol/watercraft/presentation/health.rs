@@ -1,16 +1,58 @@
-//! Whether a WaterCraft group shares one register. Any peer can host, so a group splits where others would stop.
+//! Whether a WaterCraft group shares one register. Any peer can host, so a group splits where others would stop. Only in
+//! real time does a change need a majority.
 
 use crate::WaterCraft;
 use crate::collections::SortedSet;
 use crate::node::{ClusterView, NodeId};
 use crate::state::State;
 use crate::view::Assessment;
-use crate::view::HealthStatus::{Recovering, Split, Working};
+use crate::view::HealthStatus::{Recovering, Split, Unavailable, Working};
 
 type Cluster<'a> = ClusterView<'a, WaterCraft>;
 
 pub fn assess(cluster: &Cluster<'_>) -> Assessment {
-    Assessment { lost: cluster.seen.vanished.sentence(), ..assess_hosts(cluster) }
+    let registers = Vec::from_iter(cluster.running.iter().map(|(_, state)| &state.register));
+    let lost = cluster.seen.vanished.sentence(&registers, &cluster.seen.changes);
+    Assessment { lost, lagging: lagging(cluster), ..with_majority(cluster, assess_hosts(cluster)) }
+}
+
+/// Adds what follows if a change needs a majority of the first members.
+fn with_majority(cluster: &Cluster<'_>, assessment: Assessment) -> Assessment {
+    let Some(majority) = cluster.active().map(|(_, state)| &state.majority).find(|it| it.is_needed()) else {
+        return assessment;
+    };
+    let can_change = |(node, state): &(NodeId, &State)| {
+        let peers = cluster.active().map(|(peer, _)| peer);
+        state.majority.is_met_by(peers.filter(|peer| peer != node && cluster.are_linked(*node, *peer)))
+    };
+    let writers: Vec<NodeId> = cluster.active().filter(can_change).map(|(node, _)| node).collect();
+    let need = format!("A change needs {} of the first members", majority.size());
+    match cluster.division() {
+        Some(division) if assessment.status == Split => {
+            let writers =
+                if writers.is_empty() { "no peer".to_owned() } else { format!("only {}", cluster.list(&writers)) };
+            Assessment { why: format!("{division}. {need}, so {writers} can make one"), ..assessment }
+        }
+        _ if writers.is_empty() => {
+            let members: Vec<NodeId> = cluster.roster.ids().filter(|node| majority.counts(*node)).collect();
+            let why = format!("{need}, and {}", cluster.shortage(&members, majority.size()));
+            Unavailable.because("No value can be changed", why)
+        }
+        _ => assessment,
+    }
+}
+
+/// A peer's program reads the peer's own copy of the register, so it sees old values until that equals the host's.
+fn lagging(cluster: &Cluster<'_>) -> Option<String> {
+    let differs = |(_, state): &(NodeId, &State)| {
+        let host = state.settled_host().and_then(|host| cluster.state(host));
+        host.is_some_and(|host| {
+            host.register.digest() != state.register.digest() && host.register.iter().ne(state.register.iter())
+        })
+    };
+    let peers: Vec<NodeId> = cluster.active().filter(differs).map(|(node, _)| node).collect();
+    let verb = if peers.len() == 1 { "has" } else { "have" };
+    (!peers.is_empty()).then(|| format!("{} still {verb} other values than the host", cluster.list(&peers)))
 }
 
 fn assess_hosts(cluster: &Cluster<'_>) -> Assessment {

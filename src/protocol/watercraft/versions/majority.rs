@@ -75,13 +75,18 @@ impl Majority {
         self.founder_count > 0
     }
 
-    fn size(&self) -> usize {
+    pub fn size(&self) -> usize {
         self.founder_count / 2 + 1
     }
 
     /// Whether these peers and this node are a majority.
-    fn is_met_by(&self, peers: impl Iterator<Item = NodeId>) -> bool {
-        peers.chain([self.me]).filter(|node| node.index() < self.founder_count).count() >= self.size()
+    pub fn is_met_by(&self, peers: impl Iterator<Item = NodeId>) -> bool {
+        peers.chain([self.me]).filter(|node| self.counts(*node)).count() >= self.size()
+    }
+
+    /// Whether a node is one of the first members.
+    pub fn counts(&self, node: NodeId) -> bool {
+        node.index() < self.founder_count
     }
 
     /// Takes a request that has had no effect yet, or else the result with which to answer it.

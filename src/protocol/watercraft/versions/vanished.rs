@@ -1,5 +1,5 @@
-//! The confirmed values that were lost with the last peer that had them. Registers are not on disk, so that violates no
-//! property, but a reader has to be told.
+//! The confirmed values that were lost with the last peer that had them. Only real-time peers have their registers on
+//! disk, so that violates no property, but a reader has to be told.
 
 use std::hash::{Hash, Hasher};
 
@@ -31,8 +31,11 @@ impl Vanished {
         self.0.retain(|key, value| !changes.is_covered(key, value, register));
     }
 
-    pub fn sentence(&self) -> Option<String> {
-        let keys: Vec<String> = self.0.keys().cloned().collect();
+    /// Names the values that none of these registers has. One may be that of a peer which is only supposed to restart.
+    pub fn sentence(&self, registers: &[&Held], changes: &Changes) -> Option<String> {
+        let is_gone =
+            |(key, value): &(&String, &String)| !registers.iter().any(|it| changes.is_covered(key, value, it));
+        let keys: Vec<String> = self.0.iter().filter(is_gone).map(|(key, _)| key.clone()).collect();
         match keys.len() {
             0 => None,
             1 => Some(format!("The latest value of {} is lost, because every peer that had it stopped", keys[0])),
