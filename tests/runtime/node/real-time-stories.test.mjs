@@ -82,33 +82,6 @@ describe('real workers play', { concurrency: 5 }, () => {
     );
   });
 
-  test('a split of WaterCraft, in which only one of two hosts confirms a change', async (t) => {
-    const { lab, until } = await play(t, 'protocol watercraft\nparams step=300ms\nnodes a b c');
-    const untilStatuses = (wanted) => until(async () => `${(await lab.clients()).map((it) => it.status)}` === wanted);
-    await until(() => cellsOf(lab, 'host').join() === 'a,a,a');
-    await lab.act('partition a | b c');
-    await until(() => cellsOf(lab, 'host').join() === 'a,b,b');
-    for (const line of ['set x 1 at a', 'set x 2 at c', 'append x 3 at c']) await lab.act(line);
-    await untilStatuses('refused,done,done');
-    assert.match(healthOf(lab).text, /A change needs 2 of the first members, so only b and c can make one\./);
-    await lab.act('merge');
-    await until(() => cellsOf(lab, 'register').join() === 'x=2+3,x=2+3,x=2+3');
-  });
-
-  test('crashes of all peers of WaterCraft, whose registers stay on disk', async (t) => {
-    const { lab, until } = await play(t, 'protocol watercraft\nparams step=300ms\nnodes a b c');
-    await until(() => cellsOf(lab, 'host').join() === 'a,a,a');
-    await lab.act('set x 1 at a');
-    await until(async () => (await lab.clients())[0]?.status === 'done');
-    await until(() => cellsOf(lab, 'register').join() === 'x=1,x=1,x=1');
-    for (const line of ['crash b', 'crash c']) await lab.act(line);
-    await until(() => healthOf(lab).headline === 'No value can be changed');
-    await lab.act('crash a');
-    await until(() => healthOf(lab).headline === 'No node is running');
-    assert.equal(healthOf(lab).text, 'Every node is down. Restart a and b to go on.');
-    assert.deepEqual(cellsOf(lab, 'register'), ['x=1', 'x=1', 'x=1']);
-  });
-
   test('no new name while a first member has yet to start', async (t) => {
     const { lab } = await play(t, 'protocol watercraft\nnodes a (b)');
     await assert.rejects(lab.act('spawn z'), /b has to start before z/);
@@ -160,6 +133,35 @@ describe('real workers play', { concurrency: 5 }, () => {
     await until(() => cellsOf(lab, 'role')[0] === 'leader');
     for (const line of ['pause b', 'write x=1 to b', 'rule check_quorum on']) await lab.act(line);
     await until(() => cellsOf(lab, 'role')[0] !== 'leader');
+  });
+});
+
+describe('real workers keep what is confirmed through', { concurrency: true }, () => {
+  test('a split of WaterCraft, in which only one of two hosts confirms a change', async (t) => {
+    const { lab, until } = await play(t, 'protocol watercraft\nparams step=300ms\nnodes a b c');
+    const untilStatuses = (wanted) => until(async () => `${(await lab.clients()).map((it) => it.status)}` === wanted);
+    await until(() => cellsOf(lab, 'host').join() === 'a,a,a');
+    await lab.act('partition a | b c');
+    await until(() => cellsOf(lab, 'host').join() === 'a,b,b');
+    for (const line of ['set x 1 at a', 'set x 2 at c', 'append x 3 at c']) await lab.act(line);
+    await untilStatuses('refused,done,done');
+    assert.match(healthOf(lab).text, /A change needs 2 of the first members, so only b and c can make one\./);
+    await lab.act('merge');
+    await until(() => cellsOf(lab, 'register').join() === 'x=2+3,x=2+3,x=2+3');
+  });
+
+  test('crashes of all peers of WaterCraft, whose registers stay on disk', async (t) => {
+    const { lab, until } = await play(t, 'protocol watercraft\nparams step=300ms\nnodes a b c');
+    await until(() => cellsOf(lab, 'host').join() === 'a,a,a');
+    await lab.act('set x 1 at a');
+    await until(async () => (await lab.clients())[0]?.status === 'done');
+    await until(() => cellsOf(lab, 'register').join() === 'x=1,x=1,x=1');
+    for (const line of ['crash b', 'crash c']) await lab.act(line);
+    await until(() => healthOf(lab).headline === 'No value can be changed');
+    await lab.act('crash a');
+    await until(() => healthOf(lab).headline === 'No node is running');
+    assert.equal(healthOf(lab).text, 'Every node is down. Restart a and b to go on.');
+    assert.deepEqual(cellsOf(lab, 'register'), ['x=1', 'x=1', 'x=1']);
   });
 });
 
