@@ -131,7 +131,7 @@ eachBrowser.slow('a counterexample can be compared with the fixed run and turned
     await poll(() => seen(recipient)).deepEqual(sent, visit);
   }
   await press(recipient, '.compare-head button');
-  await until(recipient, () => location.hash.startsWith('#v5.'));
+  await until(recipient, () => /^#v[56]\./.test(location.hash));
   // The cards have no clock.
   await oneTable(recipient);
   const place = await textsOf(recipient, '.place > span');

@@ -120,6 +120,7 @@ async function assertShared({ open, url }, page) {
   const assertSeen = async (reader, way) => {
     await assertSame(reader, authors, way);
     await poll(() => headsOf(reader)).deepEqual(heads, way);
+    await poll(() => textsOf(reader, '.notice')).deepEqual([], way);
   };
   const hash = await hashOf(page);
   const text = await savedRun(page);

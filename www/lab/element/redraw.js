@@ -47,8 +47,9 @@ export function createDrawing(needs) {
   let requested = 0;
   let drawnAt = '';
   let drawnCards = '';
-  /** How many of the lab's notices have been shown. */
-  let noticesSeen = 0;
+  const opened = lab.status();
+  /** How many of the lab's notices have been shown. The list of a fixed failure's steps stands for the skipped ones. */
+  let noticesSeen = shown.seenTables.get(opened.branch)?.steps ? opened.notices.length : 0;
   let isPressed = false;
   /** @type {import('./scene.js').Scene} */
   let scene;

@@ -4,7 +4,7 @@
 
 import { entryOf, screenOf } from './screens.js';
 
-/** @param {() => Pick<import('./runs.js').Run, 'id' | 'element' | 'lesson'>} shown */
+/** @param {() => Pick<import('./runs.js').Run, 'id' | 'element' | 'lesson' | 'isLinked'>} shown */
 export function followBranches(shown) {
   /** For each run, the last rendered branch and the last frame shown on each branch. */
   const seen = /** @type {WeakMap<object, {branch: number, frames: Map<number, number>}>} */ (new WeakMap());

@@ -22,7 +22,7 @@ import { hasSteps } from '../../text/chain.js';
  * A table without `text` gets the engine's caption. `label` names it on the timeline. One of a replay has the columns of
  * the failure's explanation as `shared`.
  * @typedef {Partial<import('../../engine/shapes.js').FailureTable> & {frame: number, since: number, label?: string,
- *   shared?: string[], *   written?: import('../../engine/shapes.js').WrittenTable}} Table
+ *   shared?: string[], written?: import('../../engine/shapes.js').WrittenTable}} Table
  */
 /**
  * @typedef {object} Series
