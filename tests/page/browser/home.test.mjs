@@ -237,7 +237,7 @@ eachBrowser('the longest captions fit on a laptop without scrolling', async ({ o
   const afterElection = await overflow();
   assert.equal(afterElection, 0, 'an election behind a partition');
   await page.click(await offered(page, 0));
-  await untilTable(page, 'No leader can be elected');
+  await untilTable(page, 'No write can commit');
   await drawn(page);
   const afterFault = await overflow();
   assert.equal(afterFault, 0, 'a fault, its reason and the advice');
