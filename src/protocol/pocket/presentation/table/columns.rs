@@ -158,7 +158,12 @@ pub fn own<P: Describe>() -> Vec<Column<Socketed<P>>> {
         }),
     ];
     if P::KEY == NullSink::KEY {
-        columns.push(column("texts", "Texts", "The texts of the broadcasts since its last start; …2 omits two.", &texts));
+        columns.push(column(
+            "texts",
+            "Texts",
+            "The texts of the broadcasts since its last start; …2 omits two.",
+            &texts,
+        ));
     }
     columns
 }
