@@ -79,6 +79,8 @@ eachBrowser.short(
     await page.locator('.checker-result .main-button').click();
     await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
     await settle(page);
+    // The paper's rule set lacks many more.
+    await poll(() => textOf(page, '.rules-off b')).equal('1 rule off');
     const broken = await ask(page, async (element) => {
       const status = await /** @type {import('../../../www/lab/engine/messages.js').Lab} */ (element.lab).finish();
       return status.outcome.status;

@@ -81,6 +81,7 @@ test('a counterexample is shown with titles in place of ids', () => {
     });
   assert.equal(shown('Without a, b: one_host breaks'), 'Without “A” and “B”: “One host” is violated');
   assert.equal(shown('one_host breaks'), '“One host” is violated');
+  assert.equal(shown('Without a: one_host breaks with step=1s'), 'Without “A”: “One host” is violated');
   assert.equal(shown('Without luck, alas: it breaks'), 'Without luck, alas: it breaks');
 });
 
