@@ -8,7 +8,7 @@
 //! later, on top of newer ones. So a change removes only the values that its writer names, which are older than it
 //! wherever it is applied. The host only ranks the values that remain, and the highest hides the others.
 
-use std::cmp::Reverse;
+use std::cmp::{Reverse, max_by_key, min_by_key};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -56,9 +56,26 @@ pub struct Value {
     pub id: ChangeId,
     /// One more than the highest that its host had for the key.
     pub version: u64,
-    /// If two hosts have applied its change, the version from the later attempt counts.
+    /// The attempt of its change that the host applied.
     pub attempt: u64,
     pub text: Arc<str>,
+}
+
+/// Which version of a value a merge keeps if two hosts have applied its change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Repeated {
+    LaterAttempt,
+    /// No value then overtakes a word that was [appended](APPENDED) to it.
+    LowerVersion,
+}
+
+impl Repeated {
+    fn choose<'a>(self, one: &'a Value, other: &'a Value) -> &'a Value {
+        match self {
+            Self::LaterAttempt => max_by_key(one, other, |value| (value.attempt, value.version, value.text.clone())),
+            Self::LowerVersion => min_by_key(one, other, |value| (value.version, value.attempt, value.text.clone())),
+        }
+    }
 }
 
 impl ChangeId {
@@ -167,14 +184,14 @@ impl Held {
     }
 
     /// The copy that includes the changes of both. The order of merges does not matter.
-    pub(crate) fn merged(&self, other: &Self) -> Self {
+    pub(crate) fn merged(&self, other: &Self, repeated: Repeated) -> Self {
         let mut merged = self.clone();
         if self.digest == other.digest || !other.has_versions() {
             return merged;
         }
         for key in self.entries.keys().chain(other.entries.keys().filter(|key| self.get(key).is_none())) {
             if self.values_of(key) != other.values_of(key) {
-                merged.put(key, self.merged_values(other, key));
+                merged.put(key, self.merged_values(other, key, repeated));
             }
         }
         for (writer, latest) in &other.history.writers {
@@ -185,16 +202,14 @@ impl Held {
     }
 
     /// The values of a key that neither copy has removed.
-    fn merged_values(&self, other: &Self, key: &str) -> Vec<Value> {
+    fn merged_values(&self, other: &Self, key: &str, repeated: Repeated) -> Vec<Value> {
         let theirs = other.values_of(key);
         let mut values: Vec<Value> = theirs.iter().filter(|value| !self.includes(&value.id)).cloned().collect();
         for mine in self.values_of(key) {
             let kept = match theirs.iter().find(|value| value.id == mine.id) {
-                Some(same) if (same.attempt, same.version, &same.text) > (mine.attempt, mine.version, &mine.text) => {
-                    same
-                }
+                Some(same) => repeated.choose(mine, same),
                 None if other.includes(&mine.id) => continue,
-                _ => mine,
+                None => mine,
             };
             values.insert(values.partition_point(|value| value.rank() < kept.rank()), kept.clone());
         }

@@ -1,6 +1,6 @@
 //! The host orders changes and broadcasts each one alone. Whole copies are exchanged only when they may differ.
 
-use super::history::Change;
+use super::history::{Change, Repeated};
 use super::{client, majority, updates};
 use crate::WaterCraft;
 use crate::message::{Message, Update, WholeCopy};
@@ -167,7 +167,8 @@ pub fn whole(state: &State) -> Message {
 /// Merges a peer's copy. Returns whether a value has changed. News of the history alone can
 /// wait for the next ping.
 fn merge(state: &mut State, theirs: &Held) -> bool {
-    let merged = state.register.merged(theirs);
+    let repeated = if state.majority.is_needed() { Repeated::LowerVersion } else { Repeated::LaterAttempt };
+    let merged = state.register.merged(theirs, repeated);
     let is_news = merged.entries != state.register.entries;
     if merged.digest() != state.register.digest() {
         state.register = merged;

@@ -1,6 +1,7 @@
 //! Tests of copies and of the observer, without a network. `tests/engine/register.rs` has whole runs.
 
 use super::client::Boot;
+use super::history::Repeated::LaterAttempt;
 use super::history::{Change, ChangeId, WRITERS_MAX, ids_of};
 use super::undone::{Changes, RECORDS_MAX};
 use crate::message::{Register, Request, Update, WholeCopy};
@@ -22,9 +23,9 @@ fn change(held: &mut Held, writer: &str, key: &str, value: Option<&str>) -> Chan
 }
 
 fn merged(one: &Held, other: &Held) -> String {
-    let both = one.merged(other);
-    assert_eq!(both, other.merged(one));
-    assert_eq!(both, both.merged(one).merged(other));
+    let both = one.merged(other, LaterAttempt);
+    assert_eq!(both, other.merged(one, LaterAttempt));
+    assert_eq!(both, both.merged(one, LaterAttempt).merged(other, LaterAttempt));
     describe_entries(&both.entries)
 }
 
@@ -75,12 +76,12 @@ fn merges_in_any_order_agree_and_keep_exactly_the_values_that_no_set_has_replace
             if copies[one].is_ready_for(&change) {
                 copies[one].apply(&change);
             } else if below(3) == 0 {
-                copies[one] = copies[one].merged(&copies[other]);
+                copies[one] = copies[one].merged(&copies[other], LaterAttempt);
             }
         }
         let [a, b, c] = &copies;
-        let all = a.merged(b).merged(c);
-        assert_eq!(all, c.merged(b).merged(a));
+        let all = a.merged(b, LaterAttempt).merged(c, LaterAttempt);
+        assert_eq!(all, c.merged(b, LaterAttempt).merged(a, LaterAttempt));
         changes.retain(|change| all.includes(&change.id));
         for Change { id, .. } in &changes {
             let is_replaced = changes.iter().any(|later| later.replaces.contains(id));
