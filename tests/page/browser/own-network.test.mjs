@@ -157,6 +157,31 @@ eachBrowser('a link to followed frames grows with their file, and outlasts anoth
   });
 });
 
+eachBrowser('followed frames after a comment grow in place, also in a link, which lacks it', async ({ open }) => {
+  const start = `// SECRET 🔑\n${line(1)}`;
+  await withServedScript(start, async (url, save) => {
+    const [author, reader] = [await open(BLANK, LAPTOP), await open(BLANK, LAPTOP)];
+    await author.goto(url);
+    await poll(() => selected(author)).equal('a starts');
+    const link = await ask(author, (element) => element.toURL());
+    await reader.goto(link);
+    for (const page of [author, reader]) {
+      await page.bringToFront();
+      await poll(() => selected(page)).equal('a starts');
+      await ask(page, (element) => element.toggleAttribute('data-first'));
+    }
+    save(start + line(2));
+    for (const page of [author, reader]) {
+      await page.bringToFront();
+      await poll(() => ask(page, ({ status }) => status.frames)).equal(2);
+      const seen = await ask(page, ({ dataset, script }) => ['first' in dataset, script.includes('SECRET')]);
+      const hasWarning = await page.$eval('#warning', ({ hidden }) => !hidden);
+      assert.deepEqual([...seen, hasWarning], [true, false, false]);
+      await page.goto('about:blank');
+    }
+  });
+});
+
 eachBrowser('frames that are too long for a link are exported and embedded without one', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`, LAPTOP);
   await drop(page, line(1) + ' '.repeat(2_000_000) + line(2));

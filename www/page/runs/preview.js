@@ -37,8 +37,8 @@ export async function followServedScript(page) {
   // A file that could not be opened may only end in the middle of a line.
   let previous = lab ? known : null;
   // A reload continues the tab's run, which may be older than the file. And the file may have grown since it was opened.
-  const isOlder =
-    !lab || (isTheFiles(first) && !(await isTextOf(first.lesson?.text || lab.setup.script || lab.script(), known)));
+  const script = first.lesson?.text || lab?.setup.script || lab?.script();
+  const isOlder = !lab || (isTheFiles(first) && script !== known && script !== (await keptOf(known)));
   if (isOlder && !first.isLinked) known = framesOf(first);
   let warning = '';
   /** The last text that was dealt with, and the linked run that was shown then. @type {{text?: string, linked?: Run | null}} */
@@ -66,11 +66,18 @@ export async function followServedScript(page) {
   }
 }
 
-/** Whether a run's script is that of a file. A trace's has only a part of it. @param {string} script @param {string | null} file */
-async function isTextOf(script, file) {
-  if (script === file || file === null || isScript(file)) return script === file;
-  const found = await examine(file);
-  return 'kept' in found && found.kept === script;
+/** The script of a file's run. A trace's lacks what its reader has skipped. @param {string | null} file */
+async function keptOf(file) {
+  const found = file === null || isScript(file) ? null : await examine(file);
+  return (found && 'kept' in found && found.kept) || file;
+}
+
+/** What a file has after the frames of a run; null unless it continues those. @param {Run} run @param {string} file */
+async function addedTo(run, file) {
+  const frames = framesOf(run);
+  if (frames === null) return null;
+  const text = file.startsWith(frames) ? file : await keptOf(file);
+  return text?.startsWith(frames) ? text.slice(frames.length) : null;
 }
 
 /** The text of the frames that a run shows; null if it has none. @param {Run} run */
@@ -92,7 +99,8 @@ function addFrames({ element }, added) {
 async function show(page, text, known) {
   if (text === known) return '';
   const run = page.runs.shown();
-  if (known && text.startsWith(known) && framesOf(run) === known) return addFrames(run, text.slice(known.length));
+  const added = await addedTo(run, text);
+  if (added !== null) return added && addFrames(run, added);
   const error = await errorIn(text);
   if (!error) replace(page, text);
   const refusal = isScript(text) ? 'The saved script cannot be run' : 'The file cannot be shown';
@@ -103,11 +111,11 @@ async function show(page, text, known) {
 async function extendLinked(run, text, known) {
   const { element } = run;
   await element.ready.catch(() => {});
-  const frames = framesOf(run);
-  if (text === (frames ?? known)) return '';
-  if (frames === null || !text.startsWith(frames)) return OTHER_RUN;
+  const added = await addedTo(run, text);
+  if (added === '' || (framesOf(run) === null && text === known)) return '';
+  if (added === null) return OTHER_RUN;
   const { frame } = element;
-  const warning = await addFrames(run, text.slice(frames.length));
+  const warning = await addFrames(run, added);
   if (element.lab && element.frame !== frame) await element.seek(frame);
   return warning;
 }
