@@ -100,7 +100,7 @@ impl Call {
             (EntryKind::Ok, Action::Read(_)) if self.lacks_value => NO_VALUE.to_owned(),
             (EntryKind::Ok, Action::Read(value)) => shown(value),
             (EntryKind::Ok, _) => "ok".to_owned(),
-            _ => shown(&self.error),
+            _ => kept::shown_error(&self.error),
         }
     }
 

@@ -70,6 +70,10 @@ fn copy_token(token: &str, form: &mut String) {
         None if is_number => token.trim_end_matches(['N', 'M']),
         None => token,
     });
+    // A large float is printed without its point, and a link has it that way.
+    if is_number && token.parse::<i64>().is_err() && token.parse::<f64>().is_ok_and(|it| it.to_string() == token) {
+        form.push_str(if token.contains('.') { "" } else { ".0" });
+    }
     // `#{` opens a set.
     if token != "#" {
         form.push(' ');

@@ -60,3 +60,8 @@ pub(crate) fn shown(text: &str) -> String {
     shown.extend(chars.next().map(|_| '…'));
     shown
 }
+
+/// Whether a text is one that [`shown`] has truncated.
+pub(crate) fn is_shortened(text: &str) -> bool {
+    text.strip_suffix('…').is_some_and(|start| start.chars().count() == SHOWN_CHARS_MAX)
+}

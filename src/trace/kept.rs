@@ -16,8 +16,9 @@ use super::{TraceError, toolbox};
 /// Takes the place of what was skipped, where a reader would otherwise miss it.
 pub const OMITTED: &str = "…";
 
-pub fn text(text: &str, document: &Document) -> Result<String, TraceError> {
-    let json_states = || document.states.iter().map(|state| json_state(text, document, state));
+/// `shown` is the number of states whose values the table has.
+pub fn text(text: &str, document: &Document, shown: usize) -> Result<String, TraceError> {
+    let json_states = || (0..).zip(&document.states).map(|(at, state)| json_state(text, document, state, at < shown));
     Ok(match document.format {
         Format::Itf => itf(document, &json_states().collect::<Result<Vec<_>, _>>()?),
         Format::TlcGraph => tlc_graph(document, &json_states().collect::<Result<Vec<_>, _>>()?),
@@ -35,13 +36,14 @@ fn names(document: &Document) -> String {
     format!("[{}]", Vec::from_iter(document.variables.iter().map(|name| quoted(name))).join(", "))
 }
 
-fn json_state(text: &str, document: &Document, state: &IndexedState) -> Result<String, TraceError> {
+fn json_state(text: &str, document: &Document, state: &IndexedState, is_shown: bool) -> Result<String, TraceError> {
     let (mut fields, mut has_meta) = (Vec::new(), false);
     Reader::starting_at(text, state.at).fields(&mut |reader, _, name| {
         if name.starts_with('#') {
             has_meta = true;
-        } else {
-            fields.push(format!("{}: {}", quoted(&name), reader.raw()?));
+        } else if is_shown {
+            let value = if name == toolbox::ACTION { "[]" } else { reader.raw()? };
+            fields.push(format!("{}: {value}", quoted(&name)));
         }
         Ok(())
     })?;
@@ -92,7 +94,8 @@ fn tlc_text(text: &str, document: &Document) -> Result<String, TraceError> {
             module => writeln!(kept, "State {number}: <{action} line 0 of module {module}>"),
         };
         for (name, value) in &tla::read_state(text, state.at)?.0 {
-            let _ = writeln!(kept, "/\\ {name} = {}", tla_value(value));
+            let value = if name == toolbox::ACTION { "<<>>".to_owned() } else { tla_value(value) };
+            let _ = writeln!(kept, "/\\ {name} = {value}");
         }
         kept.push('\n');
     }

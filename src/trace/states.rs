@@ -65,7 +65,7 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
         let names = list_of(&layout.oversized);
         trace.notices.push(format!("A table has at most {ROWS_MAX} rows, so the keys of {names} share one row."));
     }
-    trace.kept = kept::text(text, document)?;
+    trace.kept = kept::text(text, document, states.len())?;
     Ok(trace)
 }
 

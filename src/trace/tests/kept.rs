@@ -34,6 +34,7 @@ fn histories_keep_only_their_operations() {
                INFO - 1\t:invoke\t:read\tnil\nINFO - 1\t:ok\t:read\t\"a\\tb\"\tSECRET\n\
                INFO - 2\t:invoke\t:cas\t[1 2]\n";
     assert_private(log);
+    assert_private(&log.replace("[1 2]", "[1e30 -2.5e19]"));
     let cut_off = format!("{log}INFO - SECRET");
     assert!(read(&cut_off).is_ok_and(|trace| trace.doubt.is_some()));
     assert_private(&cut_off);
@@ -62,6 +63,25 @@ fn histories_keep_only_their_operations() {
 }
 
 #[test]
+fn an_operation_keeps_only_what_is_shown_or_judged_of_its_fields() {
+    let error = format!(r#""{} SECRET""#, r#"é \" \\"#.repeat(40));
+    assert_private(&format!("0\t:invoke\t:read\tSECRET\n0\t:fail\t:read\tnil\t[{error}]\nSECRET\t:info\t:kill\n"));
+    for (written, asked) in [("1", r#""SECRET""#), (r#"[7, 1], "key": "SECRET""#, r#"[7, "SECRET"]"#)] {
+        let json = format!(
+            r#"{{"process": 0, "type": "invoke", "f": "write", "value": {written}}}
+               {{"process": 0, "type": "ok", "f": "write", "key": "SECRET"}}
+               {{"process": "SECRET", "type": "info", "f": "kill"}}
+               {{"process": 1, "type": "invoke", "f": "read", "value": {asked}}}
+               {{"process": 1, "type": "info", "f": "read", "error": [{error}]}}"#
+        );
+        assert_private(&json);
+        let names = ["process", "type", "f", "value", "key", "error", "invoke", "ok", "info", "read", "write", "kill"];
+        let keyword = |text: String, name| text.replace(&format!("\"{name}\""), &format!(":{name}"));
+        assert_private(&names.into_iter().fold(json.replace(": ", " "), keyword));
+    }
+}
+
+#[test]
 fn json_traces_keep_only_their_states() {
     let state = r##"{"#meta": {"note": "SECRET"}, "time": {"#set": [2, 1]}, "text": "a"}"##;
     let itf = |status: &str, more: &str| {
@@ -75,6 +95,8 @@ fn json_traces_keep_only_their_states() {
     assert_private(&itf("", r#", "lab": {"script": "SECRET"}"#));
     assert_private(&format!("// SECRET\n[{}, {}]", itf("ok", "").replace("\"a\"", "\"SECRET\""), itf("failed", "")));
     assert_private(&format!("[{state}, {state}]"));
+    assert_private(&itf("failed", "").replace("\"a\"}]", "\"a\"}, {\"text\": \"SECRET\"}]"));
+    assert_private(r#"[{"x": 1, "_TEAction": {"location": "SECRET"}}]"#);
     let action =
         r#"{"name": "Go", "location": {"module": "M", "file": "SECRET"}, "context": {"i": [1]}, "x": "SECRET"}"#;
     for back in [1, 2] {
@@ -106,6 +128,7 @@ fn tlc_output_keeps_only_its_error_and_its_behaviour() {
     }
     assert_private(&format!("SECRET\nError: Invariant Safe is violated by the initial state:\n{first}\n"));
     assert_private(&format!("SECRET\nState 7: <Go>\n{first}\n"));
+    assert_private(&format!("State 1: <Go>\n{first}\n/\\ _TEAction = [location |-> \"SECRET\"]\n"));
     let step = |at| format!("_TEAction |-> [position |-> {at}, name |-> \"Go\", location |-> \"SECRET of module M\"]");
     assert_private(&format!("<<[{}, x |-> a], ([{}, x |-> 2]), [{}, x |-> SECRET]>>", step(3), step(4), step(3)));
     assert_private("\\* SECRET\n<<[x |-> 1], [x |-> 2]>>");
