@@ -182,6 +182,23 @@ eachBrowser('followed frames after a comment grow in place, also in a link, whic
   });
 });
 
+eachBrowser('an exported figure does not show the secret address of a served file', async ({ open }) => {
+  await withServedScript(line(1), async (url) => {
+    const page = await open(BLANK, LAPTOP);
+    await page.goto(url);
+    await poll(() => selected(page)).equal('a starts');
+    await page.evaluate(() => {
+      URL.createObjectURL = (blob) => void blob.text().then((exported) => Object.assign(window, { exported }));
+      HTMLAnchorElement.prototype.click = () => {};
+    });
+    await openExports(page);
+    await page.locator('#share-menu button::-p-text("SVG")').click();
+    const figure = await poll(() => page.evaluate(() => window.exported)).ok();
+    assert.ok(figure.includes('a starts') && !figure.includes('/own/'), figure);
+    await page.goto('about:blank');
+  });
+});
+
 eachBrowser('frames that are too long for a link are exported and embedded without one', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`, LAPTOP);
   await drop(page, line(1) + ' '.repeat(2_000_000) + line(2));

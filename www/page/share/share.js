@@ -328,7 +328,7 @@ export function fillShare(container, page) {
       entry('JSON lines', async () => save(fileName(shown(), 'jsonl'), await jsonLinesOf(await shown().ready))),
       ...(isOurs ? [entry('Trace for Quint and Apalache (ITF)', text('itf.json', itf))] : []),
       entry(
-        isOurs ? 'Script' : 'The file that was opened',
+        isOurs ? 'Script' : 'What was read of the file',
         text(isOurs ? 'txt' : 'json', async ({ script }) => script),
       ),
     ),

@@ -43,7 +43,9 @@ export function createSharing({ more, menu, setUp }, { shown, scenario, lesson, 
   /** The URL for printouts. It names only the lesson or the scenario, because a link to a frame is too long to type. */
   function address() {
     const id = shown().dataset['address']?.slice(1) ?? scenario();
-    const query = id === '' || shown().src ? location.search : '';
+    // The addresses that `serve` gives to a user's files are secret, and end with that server.
+    const isServed = new URLSearchParams(location.search).values().some((value) => value.startsWith('/own/'));
+    const query = !isServed && (id === '' || shown().src) ? location.search : '';
     return `${location.origin}${location.pathname}${query}${id && `#${id}`}`;
   }
 
