@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use consensus_lab_check::{Budget, Coverage, Tuning};
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::checker::{Bounds, Ending, Injection, Report, Sampling, Search, StartState};
-use consensus_lab_engine::lab::swarm::{Outcome, Tally};
+use consensus_lab_engine::lab::swarm::{Outcome, Reason, Tally};
 use consensus_lab_engine::scenario::Diagnostic;
 use consensus_lab_engine::session::{self, Conclusion, Session, Verdict};
 use serde::Serialize;
@@ -221,12 +221,10 @@ struct Checked {
 }
 
 impl Checked {
-    /// An invalid script counts as failed.
     fn refused(why: &Diagnostic) -> Self {
         let mut conclusion = Conclusion::default();
-        conclusion.verdict = Verdict::Violated;
         conclusion.summary = why.to_string();
-        Self { conclusion, outcome: Outcome::Violated(()), report: Report::default(), stopped: None }
+        Self { conclusion, outcome: Outcome::Undecided(Reason::Invalid), report: Report::default(), stopped: None }
     }
 }
 

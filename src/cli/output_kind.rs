@@ -50,7 +50,7 @@ impl OutputKind {
     pub fn describes(self, text: &str) -> bool {
         let text = text.trim();
         let last = text.lines().last().unwrap_or_default();
-        if SIGNATURE_STARTS.iter().any(|start| last.starts_with(start)) {
+        if is_signature(last) {
             return last.contains(&self.checksum(&text[..text.len() - last.len()]));
         }
         match self {
@@ -80,12 +80,15 @@ impl OutputKind {
 
     /// Whether it is such an output in the words of version 0.3.0, which had no checksums.
     fn describes_unsigned(self, text: &str, last: &str) -> bool {
+        if text.lines().any(is_signature) {
+            return false;
+        }
         let after_number = |text: &'_ str| text.trim_start_matches(|c: char| c.is_ascii_digit() || c == ',').to_owned();
         match self {
             Self::Search => text.lines().all(|line| line.starts_with("# ")) && text.contains("\n# Start state: "),
             Self::Runs => {
                 let failed = after_number(last.trim_start_matches("# ")).strip_prefix(" passed, ").map(after_number);
-                failed.is_some_and(|rest| rest.starts_with(" failed"))
+                last.starts_with("# ") && failed.is_some_and(|rest| rest.starts_with(" failed"))
             }
             Self::Figure => {
                 let verdicts = ["✓ holds", "✗ broken", "ran to completion", "✗ fails at frame "];
@@ -147,6 +150,10 @@ impl OutputKind {
         };
         format!("{command}-{:08x}", crc32fast::hash(text.trim().replace("\r\n", "\n").as_bytes()))
     }
+}
+
+fn is_signature(line: &str) -> bool {
+    SIGNATURE_STARTS.iter().any(|start| line.starts_with(start))
 }
 
 fn json_of_kind(text: &str, kind: &str) -> Option<Value> {

@@ -378,14 +378,15 @@ impl Report {
         }
     }
 
-    /// Whether the script has ended as it declares. An invalid one counts as failed.
+    /// Whether the script has ended as it declares.
     pub fn result(&self) -> swarm::Outcome {
         match (&self.outcome, self.done) {
             (Ok(played), Status::Passed) => played.measured.held(),
             (Ok(played), Status::Failed) if played.remarks.is_undecided => {
                 swarm::Outcome::Undecided(swarm::Reason::GaveUp)
             }
-            _ => swarm::Outcome::Violated(()),
+            (Ok(_), _) => swarm::Outcome::Violated(()),
+            (Err(_), _) => swarm::Outcome::Undecided(swarm::Reason::Invalid),
         }
     }
 
@@ -476,6 +477,7 @@ pub fn label(outcome: &swarm::Outcome) -> &'static str {
     match outcome {
         swarm::Outcome::Held(_) => "passed",
         swarm::Outcome::Violated(()) => "FAILED",
+        swarm::Outcome::Undecided(swarm::Reason::Invalid) => "INVALID",
         swarm::Outcome::Undecided(_) => "UNDECIDED",
     }
 }

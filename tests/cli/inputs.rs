@@ -138,11 +138,11 @@ fn a_bad_file_does_not_stop_a_folder() {
     let output = call(&["run", "--json", "--junit", &report.to_string_lossy(), &path]);
     let lines: Vec<serde_json::Value> = out(&output).lines().map(|line| line.parse().expect("it is JSON")).collect();
     assert_eq!((output.status.code(), lines[1]["error"]["line"].as_u64()), (Some(2), Some(2)));
-    assert_eq!((lines[3]["passed"].as_u64(), lines[3]["failed"].as_u64()), (Some(1), Some(2)));
+    assert_eq!((lines[3]["passed"].as_u64(), lines[3]["undecided"].as_u64()), (Some(1), Some(2)));
     let report = fs::read_to_string(report).expect("the report was written");
     assert_eq!((report.matches("<testcase ").count(), report.matches("<error ").count()), (3, 2), "{report}");
     for (command, total) in
-        [("lint", "in 3 files\n"), ("find --check", "3 failed\n"), ("linearizability", "3 not judged\n")]
+        [("lint", "in 3 files\n"), ("find --check", "0 failed, 3 invalid\n"), ("linearizability", "3 not judged\n")]
     {
         let printed = out(&call(&Vec::from_iter(command.split(' ').chain([&*path]))));
         assert!(

@@ -111,7 +111,7 @@ fn a_run_that_ends_otherwise_fails_and_says_why() {
     let out = out(&output);
     assert!(out.contains("2.txt: declared to hold, but broken: line 6, “host everyone is c”, at frame"), "{out}");
     assert!(out.contains("3.txt: Line 3, column 1: No line starts with “noeds”"), "{out}");
-    assert!(out.ends_with("\n1 passed, 2 failed\n"), "{out}");
+    assert!(out.contains("\nINVALID  ") && out.ends_with("\n1 passed, 1 failed, 1 invalid\n"), "{out}");
 }
 
 /// Runs the program with a text as its standard input.
@@ -163,7 +163,8 @@ fn json_output_has_one_object_per_scenario_and_a_final_total() {
         (&"broken".into(), &6.into())
     );
     assert_eq!((&wrong["error"]["line"], &wrong["error"]["nearest"]), (&3.into(), &"nodes".into()));
-    assert_eq!((&total["kind"], &total["passed"], &total["failed"]), (&"total".into(), &1.into(), &2.into()));
+    assert_eq!((&total["kind"], &total["passed"], &total["failed"]), (&"total".into(), &1.into(), &1.into()));
+    assert_eq!(total["undecided"], 1, "the invalid script was not judged");
 }
 
 #[test]

@@ -79,6 +79,8 @@ fn a_command_replaces_its_own_output_and_no_other_file() {
         ("b.txt", GOOD),
         ("notes.md", "**Notes**\n\nMine.\n"),
         ("comments.txt", "# to do\n# more\n"),
+        ("tests.log", "3 passed, 1 failed in 0.2s\n"),
+        ("annotated.txt", "# None found.\n# Start state: fresh\n# consensus-lab: find-00000000\n# My note.\n"),
         ("pom.xml", "<?xml version=\"1.0\"?>\n<project/>\n"),
         ("package.json", "{\"version\": 1, \"kind\": \"mine\"}\n"),
         ("logo.svg", "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" viewBox=\"0 0 1 1\"/>\n"),

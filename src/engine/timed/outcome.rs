@@ -76,6 +76,8 @@ pub enum Reason {
     NoWrittenValue,
     /// Only a whole search gives this one.
     Unreached,
+    /// The script has an error, or cannot be read.
+    Invalid,
 }
 
 impl Reason {
@@ -95,6 +97,7 @@ impl Reason {
             Self::NoWrite => "no write succeeded",
             Self::NoWrittenValue => "no read returned a written value",
             Self::Unreached => "the search never reached a state that the properties need",
+            Self::Invalid => "the script is invalid",
         }
     }
 
@@ -119,6 +122,7 @@ impl Reason {
                 "Check that the protocol can get there, and how the property spells its fields. If it takes rare faults, \
                  search longer."
             }
+            Self::Invalid => "Correct the line that its error names.",
         }
     }
 
@@ -190,8 +194,11 @@ impl Tally {
 
     /// The runs that have held, each taken by itself.
     pub fn held(&self) -> u64 {
-        let unreached = self.reasons.iter().find(|it| it.0 == Reason::Unreached);
-        self.passed.saturating_add(unreached.map_or(0, |it| it.1))
+        self.passed.saturating_add(self.runs_with(Reason::Unreached))
+    }
+
+    fn runs_with(&self, reason: Reason) -> u64 {
+        self.reasons.iter().find(|it| it.0 == reason).map_or(0, |it| it.1)
     }
 
     /// Whether some run is undecided for this reason.
@@ -236,6 +243,8 @@ impl Tally {
 impl fmt::Display for Tally {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} passed, {} failed", self.passed, self.failed)?;
-        if self.undecided > 0 { write!(f, ", {} undecided", self.undecided) } else { Ok(()) }
+        let invalid = self.runs_with(Reason::Invalid);
+        let others = [(self.undecided.saturating_sub(invalid), "undecided"), (invalid, "invalid")];
+        others.into_iter().filter(|(count, _)| *count > 0).try_for_each(|(count, word)| write!(f, ", {count} {word}"))
     }
 }

@@ -66,7 +66,7 @@ export const CHECKS = {
     lab(setup, `${sweep} --output shards/1.json`);
     const { stderr } = lab(setup, 'swarm --merge shards/*.json --output ./shards/1.json', { status: 2 });
     assert.match(stderr, /is also an input/);
-    writeFileSync(path.join(setup.cwd, 'total.txt'), '1 passed, 0 failed\n');
+    writeFileSync(path.join(setup.cwd, 'total.txt'), '# 1 passed, 0 failed\n');
     assert.equal(lab(setup, 'swarm --merge shards/*.json --output total.txt').stdout, '');
     assert.match(readFileSync(path.join(setup.cwd, 'total.txt'), 'utf8'), /^# 2 passed, 0 failed/m);
   },
