@@ -84,7 +84,8 @@ function update(folder, files) {
     if (!old?.equals(bytes)) outdated.push([name, bytes]);
   }
   // The record is first, so that the next call can finish after a failed write.
-  if (outdated.length > 0) outdated.unshift([RECORD, Buffer.from(`${JSON.stringify(record)}\n`)]);
+  if (outdated.length > 0 || !existsSync(path.join(folder, RECORD)))
+    outdated.unshift([RECORD, Buffer.from(`${JSON.stringify(record)}\n`)]);
   for (const [name, bytes] of outdated) {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
     writeWhole(path.join(folder, name), bytes);

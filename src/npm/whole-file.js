@@ -24,7 +24,7 @@ export function writeWhole(file, bytes, { isNew = false } = {}) {
   if (DESCRIPTOR.test(target) || (old && !old.isFile())) return fs.appendFileSync(file, bytes);
   const temporary = beside(target, `.consensus-lab-${randomBytes(8).toString('hex')}.tmp`);
   try {
-    fs.writeFileSync(temporary, bytes, { flag: 'wx', mode: old ? 0o600 : 0o666 });
+    fs.writeFileSync(temporary, bytes, { flag: 'wx', mode: old ? 0o600 : 0o666, flush: true });
     if (old) {
       // Only root can keep another user's ownership, and some file systems have neither owners nor permissions.
       if (!succeeds(() => fs.chownSync(temporary, old.uid, old.gid)))

@@ -46,10 +46,14 @@ test('a write keeps a link and permissions, and a new file takes no name that is
 test('copy replaces no file of the user’s, and none that is edited', (t) => {
   const { at, call, read } = site(t);
   assert.equal(call('copy . lab').status, 0);
+  // A folder that has lost its record gets one again.
+  fs.rmSync(at('lab/.consensus-lab.json'));
+  assert.equal(call('copy . lab').status, 0);
   fs.copyFileSync(at('lab/embed.css'), at('embed.css'));
   for (const [folder, name] of [
     ['.', 'worker.js'],
     ['.', 'LICENSE-MIT'],
+    ['lab', 'element.js'],
     ['lab', 'embed.css'],
     ['lab', 'lessons.json'],
   ]) {
