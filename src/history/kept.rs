@@ -59,7 +59,7 @@ fn fields(entry: &Entry, call: Option<&Call>, has_stamps: bool) -> Vec<(&'static
             ([process, quoted(&kind[1..]), quoted(&function[1..])], key.as_deref(), value.as_deref())
         }
         _ => {
-            let value = Some(&*entry.value.text).filter(|_| !entry.lacks_value);
+            let value = (!entry.lacks_value).then_some(&*entry.value.text);
             ([process, kind, function].map(str::to_owned), entry.key.as_deref(), value)
         }
     };
