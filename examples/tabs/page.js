@@ -32,10 +32,15 @@ function showProblem({ kind, message, key, value }) {
 /** Whoever knows the id can join, so it is random. It is in the fragment, which no web server sees. */
 function chooseGroup() {
   const known = location.hash.slice(1) || localStorage.getItem('shopping-list');
-  const id = known || crypto.randomUUID();
+  return { id: known || crypto.randomUUID(), isNew: !known };
+}
+
+/** Call it only once the list exists. After a reload, the page would otherwise wait for a list that nobody has founded. */
+function remember(id) {
   localStorage.setItem('shopping-list', id);
   history.replaceState(null, '', `#${id}`);
-  return { id, isNew: !known };
+  byId('invite').href = location.href;
+  byId('link').value = location.href;
 }
 
 /** A device founds a list only with a new id. With any other, it tries again until somebody who has the list is there. */
@@ -108,15 +113,14 @@ try {
   addEventListener('hashchange', () => location.reload());
   byId('new-list').onclick = () => {
     localStorage.removeItem('shopping-list');
-    location.hash = '';
+    location.assign(location.pathname);
   };
-  byId('invite').href = location.href;
-  byId('link').value = location.href;
   byId('link').onfocus = () => byId('link').select();
   byId(peerjs ? 'for-devices' : 'for-tabs').hidden = false;
 
   /** @type {List} */
   const group = await join(id, isNew);
+  remember(id);
   group.subscribe(() => draw(group));
   draw(group);
   byId('take-over').onclick = () => report(group.takeOver());

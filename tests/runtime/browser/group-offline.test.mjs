@@ -1,6 +1,7 @@
 // Devices that are cut off, survive their peers, or join at a bad moment. group-faults.test.mjs mixes such faults.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { runsLong } from '../../../xtask/test/tier.mjs';
 import { secretOf, startDevices } from '../../support/devices.mjs';
@@ -23,6 +24,19 @@ const append = (device, item) =>
   device.run((last) => window.group.update('list', (list = []) => [...list, last]).catch(({ status }) => status), item);
 const shown = (device, field) => poll(async () => (await device.view())[field]);
 const textOf = (device, id) => poll(() => device.page.$eval(`#${id}`, (element) => element.textContent));
+
+const CHAPTER = readFileSync(new URL('../../../docs/handbook/groups.md', import.meta.url), 'utf8');
+
+/** Runs the manual's program for devices with the test's server, and without a bundler. */
+function runManual({ page }) {
+  const { origin, hostname, port } = lab.url;
+  const content = /## Between devices.*?```js\n(.*?)```/s
+    .exec(CHAPTER)[1]
+    .replace('consensus-lab/group', `${origin}/runtime/group.js`)
+    .replace("import { Peer } from 'peerjs'", `import '${origin}/peerjs.js'`)
+    .replace("'localhost', port: 9000", `'${hostname}', port: ${port}`);
+  return page.addScriptTag({ type: 'module', content });
+}
 
 const CASES = {
   async 'a host that is cut off confirms nothing, and its waiting changes run on the group’s value'() {
@@ -163,6 +177,27 @@ const CASES = {
     await founder.run(() => window.group.set('cake', { count: 1 }));
     await textOf(guest, 'list').match(/^1 × cake/);
     await textOf(guest, 'connection').equal('Online.');
+  },
+
+  async 'the example’s founder reloads before its list exists'() {
+    const founder = await lab.open();
+    await founder.page.goto(lab.url.href);
+    await founder.page.waitForSelector('#for-devices:not([hidden])');
+    await founder.page.reload();
+    await textOf(founder, 'connection').equal('Online.');
+  },
+
+  async 'the founder in the manual’s program reloads, and a guest joins it'() {
+    const [founder, guest] = [await lab.open(), await lab.open()];
+    const lineOf = ({ page }) => poll(() => page.$eval('p', ({ textContent }) => textContent));
+    await runManual(founder);
+    await poll(() => founder.page.url()).match(/#./);
+    await founder.page.reload();
+    await runManual(founder);
+    await lineOf(founder).equal('online: a');
+    await guest.page.goto(founder.page.url());
+    await runManual(guest);
+    for (const device of [founder, guest]) await lineOf(device).equal('online: a, b');
   },
 };
 
