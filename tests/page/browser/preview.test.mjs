@@ -1,11 +1,11 @@
 // Writing a story: `consensus-lab serve` follows its file, and the page's editor keeps the place too.
 
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drop, openEditor, press, reload, textOf, until, write } from '../../support/browser/lab.mjs';
+import { ask, drop, openEditor, press, reload, textOf, textsOf, until, write } from '../../support/browser/lab.mjs';
 import { answer, slidesOf, untilCards } from '../../support/browser/slides.mjs';
 import { EXAMPLE } from '../../support/example-lesson.mjs';
 import { poll } from '../../support/poll.mjs';
-import { withServedScript } from '../../support/served.mjs';
+import { withServed, withServedScript } from '../../support/served.mjs';
 
 const LAPTOP = { width: 1366, height: 768 };
 
@@ -135,3 +135,59 @@ eachBrowser.main('a served lesson follows each save, and keeps its card', async 
     await leave(page);
   });
 });
+
+/** Presses *Copy link*, and returns what it copied. */
+async function copiedLink(page) {
+  await page.evaluate(() => {
+    const writeText = async (copied) => Object.assign(window, { copied });
+    Object.defineProperty(navigator, 'clipboard', { value: { writeText } });
+  });
+  await page.locator('#share-more').click();
+  await page.locator('#share-menu:popover-open #share').click();
+  return poll(() => page.evaluate(() => window.copied)).ok();
+}
+
+eachBrowser('a link to a served lesson shows its table after the file has changed', async ({ open }) => {
+  await withServedScript(EXAMPLE, async (url, save) => {
+    const page = await visit(open, url);
+    await untilCards(page, 1);
+    await answer(page, 'Both');
+    await untilCards(page, 2);
+    const link = await copiedLink(page);
+    await poll(() => page.url()).equal(link);
+    await reload(page);
+    await untilCards(page, 2);
+    await leave(page);
+
+    save(EXAMPLE.replace('Term 1 has two leaders', 'Both have won'));
+    const reader = await page.browser().createBrowserContext();
+    const other = await reader.newPage();
+    await other.goto(link);
+    await poll(() => selected(other)).equal('Term 1 has two leaders');
+    await reader.close();
+  });
+});
+
+eachBrowser(
+  'a link to the run of a served plug-in opens after the server has started again',
+  async ({ open }) => {
+    const shownBy = async (page) => {
+      await until(page, ({ lab, shadowRoot }) => lab && shadowRoot.querySelector('.moment[aria-current] table'));
+      return [await ask(page, ({ frame }) => frame), await textsOf(page, '.moment[aria-current] table')];
+    };
+    let link;
+    let authors;
+    await withServed('clerks', undefined, async (url) => {
+      const page = await visit(open, url);
+      authors = await shownBy(page);
+      link = new URL(await copiedLink(page));
+      await leave(page);
+    });
+    await withServed('clerks', undefined, async (url) => {
+      link.port = new URL(url).port;
+      const reader = await visit(open, link.href);
+      await poll(() => shownBy(reader)).deepEqual(authors);
+    });
+  },
+  { allowed: [/404/] },
+);

@@ -82,9 +82,7 @@ import { fullIds } from './saved/short-id.js';
  * @returns {Promise<Opened>}
  */
 export async function openWanted(given, signal) {
-  const { plugin, pluginUrl } = given;
-  const wanted =
-    plugin || !pluginUrl ? given : { ...given, plugin: await fetchAs(readPlugin, pluginUrl, 'plug-in', signal) };
+  const wanted = await withPlugin(given, signal);
   const engine = wanted.opener ?? (await loadEngine());
   const record = (await wanted.past?.record) ?? null;
   if (!record && !wanted.fragment) return openPlain(engine, wanted, signal);
@@ -134,6 +132,17 @@ export async function openWanted(given, signal) {
     if (signal.aborted || error instanceof EngineError) throw error;
     const cause = `The run of this link cannot be played here. ${messageOf(error)}`;
     throw linkError(`${cause} The link was made with version ${link.version} of the lab.`, link.script);
+  }
+}
+
+/** Fetches the plug-in. A link that may run its own code outlasts that file. @param {Wanted} given @param {AbortSignal} signal */
+async function withPlugin(given, signal) {
+  if (given.plugin || !given.pluginUrl) return given;
+  try {
+    return { ...given, plugin: await fetchAs(readPlugin, given.pluginUrl, 'plug-in', signal) };
+  } catch (error) {
+    if (signal.aborted || !given.fragment || !given.allowsLinkCode) throw error;
+    return given;
   }
 }
 

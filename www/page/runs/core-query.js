@@ -21,6 +21,12 @@ export function readCoreQuery(address, name = 'core') {
   return { core: '', refusal: `The module ${given} was not loaded: ${rule}.` };
 }
 
+/** The address of the file that `consensus-lab serve` follows; empty if there is none. */
+export function followedFile() {
+  const { core: src } = readCoreQuery(location.href, 'src');
+  return src && new URL(src).pathname.startsWith('/own/') && !readCoreQuery(location.href, 'plugin').core ? src : '';
+}
+
 /** @type {import('../../lab/engine/plugins.js').Plugin | undefined} */
 let plugin;
 

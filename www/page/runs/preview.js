@@ -3,7 +3,7 @@
  * A run that a link has opened is never replaced, and only gains the frames that continue its own.
  */
 
-import { readCoreQuery } from './core-query.js';
+import { followedFile } from './core-query.js';
 import { examine } from './open-file.js';
 import { OWN, hasWork, isHome } from './runs.js';
 import { errorIn } from '../editor/check-script.js';
@@ -18,8 +18,6 @@ import { isSavedRun } from '../../lab/run/saved/record.js';
 
 /** @typedef {import('./runs.js').Run} Run */
 
-/** Where that server has the user's files. */
-const OWN_FILES = '/own/';
 const POLL_MS = 400;
 /** A large file is read less often, so that reading takes at most this share of the time. */
 const BUSY_SHARE = 0.2;
@@ -28,8 +26,8 @@ const OTHER_RUN =
 
 /** @param {Page} page */
 export async function followServedScript(page) {
-  const { core: src } = readCoreQuery(location.href, 'src');
-  if (!src || !new URL(src).pathname.startsWith(OWN_FILES) || readCoreQuery(location.href, 'plugin').core) return;
+  const src = followedFile();
+  if (!src) return;
   const first = page.runs.shown();
   const lab = await first.element.ready.catch(() => null);
   let known = await read(src);
@@ -142,7 +140,7 @@ function replace({ runs, navigation }, text) {
   const place = placeOf(last.element);
   const { element } = navigation.open(text, { scenario: OWN, isInPlace, isNext: true });
   element.autoplay = false;
-  element.dataset['file'] = readCoreQuery(location.href, 'src').core.split('/').pop();
+  element.dataset['file'] = followedFile().split('/').pop();
   if (last.lesson) element.dataset['card'] = last.lesson.card;
   else returnTo(element, place);
   if (isInPlace) element.addEventListener('lab-ready', () => runs.discard(last.id), { once: true });

@@ -5,7 +5,7 @@
 
 import { followBranches } from './branches.js';
 import { byId } from '../by-id.js';
-import { readCoreQuery } from './core-query.js';
+import { followedFile, readCoreQuery } from './core-query.js';
 import { returnTo } from '../editor/keep-place.js';
 import { openLessonAt } from '../lessons/lessons.js';
 import { routeOf } from './routes.js';
@@ -105,6 +105,7 @@ function aim({ runs, drawers }, { kind, name, card }) {
   const plugin = kind === 'query' ? readCoreQuery(location.href, 'plugin').core : '';
   element.autoplay = kind !== 'story' && src === '';
   if (src) Object.assign(element, { src, startAt: 'first-failure' });
+  element.toggleAttribute('data-followed', src !== '' && src === followedFile());
   if (plugin) element.plugin = plugin;
   // A link with the user's own code is not a stranger's.
   if (kind === 'link' && !element.core && !element.plugin) element.pluginCode = drawers.plugins.forAddress();

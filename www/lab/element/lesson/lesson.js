@@ -14,6 +14,7 @@ import { loadEngine, notFound } from '../../run/open.js';
 import { cardNamed, findLesson, lessonAddress, splitAddress } from '../../run/lessons/address.js';
 import { isolates } from '../../run/lessons/goal.js';
 import { partOf } from '../../run/lessons/parts.js';
+import { setAttribute } from '../../../viewer/dom.js';
 import { createSlides, keyOf, placeOf } from '../../../viewer/slides/slides.js';
 
 /** @import { Needs } from '../needs.js' */
@@ -278,8 +279,10 @@ export class OpenLesson {
     this.#host.dataset['card'] = key;
     this.#host.dataset['lesson'] = this.#goal() ? 'goal' : '';
     this.#showsSolution &&= Boolean(this.#goal());
-    // Only a file has an address to which a card can be added.
-    this.#host.dataset['address'] = entry ? lessonAddress(entry.id, key) : this.#host.src ? `#${key}` : '';
+    // Only a file that stays as it is has an address to which a card can be added. Any other card has the link of its run.
+    const isHosted = this.#host.src && !this.#host.hasAttribute('data-followed');
+    const address = entry ? lessonAddress(entry.id, key) : isHosted ? `#${key}` : null;
+    setAttribute(this.#host, 'data-address', address);
     this.#announce(0);
     if (!this.#stage) return;
     if (this.#run === this.#runKey()) await this.#stage.seek(card.frame);
