@@ -74,7 +74,8 @@ export async function recordFrameLinks() {
       const tables = await ask(page, tablesOf);
       const fragment = new URL(await ask(page, (/** @type {any} */ element) => element.toURL())).hash;
       const shows = await page.evaluate(`(${shownBy})(document.querySelector('#lab').lab)`);
-      links.push({ name, fragment, shows, tables });
+      const title = await ask(page, (/** @type {any} */ { lab }) => lab.setup.title);
+      links.push({ name, fragment, title, shows, tables });
       await page.close();
     }
     return links;

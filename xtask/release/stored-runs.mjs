@@ -78,6 +78,8 @@ const runs = ({ raft = '', watercraft = '', ...recordings }) => ({
   '2pc-takes-over': [scenario('2pc/p-takes-over'), ['finish']],
   'vr-view-change': [scenario('vr/a-view-change'), ['finish']],
   'own-plugin': [live('gossip'), ['go 5', 'tell at b', 'go 4', 'tell at c', 'go 4'], PLUGIN],
+  'raft-own-tables': [live('raft'), ['go 80', 'write x=1 to b', 'go 60']],
+  'plugin-steps': [live('gossip'), ['go 5', 'tell at b', 'go 4', 'tell at c', 'go 4'], PLUGIN],
   'recording-raft': [raft, ['go 60', 'show 40', 'pause c', 'go 20']],
   'recording-watercraft': [watercraft, ['go 120']],
   'itchain-churn': [churn('itchain', 'tx mint alice 5 to c'), ['finish']],
@@ -95,13 +97,29 @@ const COMPARISONS = {
   'itchain-branches': { a: 1, b: 0, at: 0, search: { title: 'Counterexample', facts: [['Searched', '9 states']] } },
 };
 
-/** The runs that also keep their cards, each with a column that its author has turned on. @type {Record<string, string>} */
-const KEPT_CARDS = { 'raft-rules-and-disks': 'commit', 'itchain-churn': 'peers', 'own-plugin': 'heard' };
+/**
+ * The runs that also keep their cards, each with a column that its author has turned on, and any details of its tables.
+ * @type {Record<string, [column: string, details?: (lab: any, frames: number[]) => object]>}
+ */
+const KEPT_CARDS = {
+  'raft-rules-and-disks': ['commit'],
+  'itchain-churn': ['peers'],
+  'own-plugin': ['heard'],
+  'raft-own-tables': ['commit', (lab, frames) => ({ own: frames.map((frame) => ownTable(lab, frame)) })],
+  'plugin-steps': ['heard', (_, frames) => ({ steps: frames.map((frame) => frame - 1), showsMain: true })],
+};
 
-/** Every other table of a run with one branch, which no replay would choose. @param {any} lab @param {string} column */
-function keptCards(lab, column) {
-  const frames = lab.tables().filter((/** @type {number} */ _, /** @type {number} */ index) => index % 2 === 0);
-  const tables = [{ frames: [...frames], covered: lab.status().frames, added: [], showsMain: false, hasTimes: true }];
+/** A table that has another time and other columns than its frame would give it. @param {any} lab @param {number} frame */
+function ownTable(lab, frame) {
+  const timeMs = 1000 * Math.ceil((lab.frame({ frame }).timeMs + 1) / 1000);
+  return { frame, since: frame - 1, timeMs, columns: ['voted_for'], shared: ['voted_for', 'store'] };
+}
+
+/** Every other table of a run with one branch, which no replay would choose. @param {any} lab @param {(typeof KEPT_CARDS)[string]} kept */
+function keptCards(lab, [column, details]) {
+  const frames = [...lab.tables()].filter((_, index) => index % 2 === 0);
+  const plain = { frames, covered: lab.status().frames, added: [], showsMain: false, hasTimes: true };
+  const tables = [{ ...plain, ...details?.(lab, frames) }];
   return { tables, columns: [[column, true]], computed: [], preferred: [] };
 }
 
@@ -164,8 +182,8 @@ export async function writeStoredRuns(folder, recordings) {
   for (const [name, [script, made, js]] of Object.entries(runs(recordings))) {
     const lab = withJournal(await openLab(script, { engine: 'in-page', seed: '7', core: js && { js } }));
     for (const step of made) await take(lab, step);
-    const column = KEPT_CARDS[name];
-    const cards = column ? keptCards(lab, column) : undefined;
+    const kept = KEPT_CARDS[name];
+    const cards = kept && keptCards(lab, kept);
     const view = { unit: 'key', tab: cards ? 'over-time' : 'state', isFree: lab.setup.endMs === null, cards };
     const linkView = { ...view, hasActions: lab.actions().length > 0 };
     const fragment = await captureLink(lab, linkView);

@@ -311,12 +311,13 @@ eachBrowser('the stored links of every release open with their tables and their 
     const page = await open(`${PAGE}#${fragment.replace(/^#/, '')}`, LAPTOP);
     await until(page, ({ lab, shadowRoot }) => lab && shadowRoot.querySelector('.strip-track table'));
     const { cards } = JSON.parse(await ask(page, (element) => element.cards().then(JSON.stringify)));
-    const [[{ frames }], [[column]]] = [kept.tables, kept.columns];
+    const [[{ frames: usual, steps: frames = usual, own = [] }], [[column]]] = [kept.tables, kept.columns];
     assert.deepEqual(cards.map(({ frame }) => frame).slice(0, frames.length), frames, name);
-    for (const { shown, columns } of cards)
-      assert.ok(
-        shown.some(({ index }) => columns[index].id === column),
-        name,
-      );
+    for (const card of cards) {
+      const { timeMs, shared = [] } = own.find(({ frame }) => frame === card.frame) ?? {};
+      const ids = card.shown.map(({ index }) => card.columns[index].id);
+      for (const id of [column, ...shared]) assert.ok(ids.includes(id), `${name}: ${id}`);
+      if (timeMs) assert.equal(Number.parseFloat(card.when), timeMs / 1000, name);
+    }
   }
 });

@@ -202,11 +202,12 @@ for (const release of fixtures().filter((one) => one.has('progress.json'))) {
 for (const release of fixtures().filter((one) => one.has('frames.json'))) {
   eachBrowser(`the links of ${release.name} to a program’s frames show the same tables`, async ({ open }) => {
     const page = await open('/tests/data/pages/blank.html', NOTING);
-    for (const { name, fragment, shows, tables } of release.json('frames.json')) {
+    for (const { name, fragment, title, shows, tables } of release.json('frames.json')) {
       await page.evaluate((address) => void location.assign(address), PAGE + fragment);
       const id = `${release.name}/${name}`;
       await assertOpens(page, { name: id, shows, notices: STALE_FINGERPRINT[id] ?? [] });
       await poll(() => ask(page, tablesOf)).deepEqual(tables);
+      if (title) await poll(() => textsOf(page, '.title')).deepEqual([title]);
     }
   });
 }

@@ -51,11 +51,13 @@ for (const { release, links, records } of releases) {
     assert.ok(links.length > 0 && records.length > 0);
     for (const fixture of [...links, ...records]) {
       const { fragment, text } = fixture;
-      const { lab, notices, comparison } = await (text ? openRecord(readRecord(text).record) : open({ fragment }));
+      const opened = await (text ? openRecord(readRecord(text).record) : open({ fragment }));
+      const { lab, notices, comparison, cards } = opened;
       assertShows(shownBy(lab), fixture);
       assert.deepEqual(notices, fixture.notices, fixture.name);
       const { expectations, tables } = fixture.shows;
       if (expectations) assert.deepEqual(checkedBy(lab), { expectations, tables }, fixture.name);
+      if (fixture.cards && notices.length === 0) assert.deepEqual(cards, fixture.cards, fixture.name);
       if (fixture.comparison) assert.deepEqual(comparison, { ...fixture.comparison, run: comparison.run });
       lab.dispose();
     }
