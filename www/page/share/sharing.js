@@ -44,7 +44,7 @@ export function createSharing({ more, menu, setUp }, { shown, scenario, lesson, 
   function address() {
     const id = shown().dataset['address']?.slice(1) ?? scenario();
     // The addresses that `serve` gives to a user's files are secret, and end with that server.
-    const isServed = new URLSearchParams(location.search).values().some((value) => value.startsWith('/own/'));
+    const isServed = [...new URLSearchParams(location.search).values()].some((value) => value.startsWith('/own/'));
     const query = !isServed && (id === '' || shown().src) ? location.search : '';
     return `${location.origin}${location.pathname}${query}${id && `#${id}`}`;
   }
