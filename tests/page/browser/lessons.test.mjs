@@ -413,6 +413,8 @@ eachBrowser('a violation that the table no longer shows is said to be past', asy
   await untilHead(page);
   await press(page, '.all-tables');
   await ask(page, (element) => element.seek('100%'));
+  await poll(() => textOf(page, '.moment.is-failing[aria-current] .moment-head')).match(/Acknowledged write lost/);
+  await ask(page, (element) => element.act('write 300 to Jean-Pierre').then(() => element.seek('100%')));
   await poll(() => textOf(page, '.moment[aria-current] .moment-head')).match(/Violated earlier/i);
   await poll(() => textsOf(page, '.moment[aria-current] .failed')).deepEqual([]);
 });
