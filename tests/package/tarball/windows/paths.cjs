@@ -3,9 +3,13 @@
 const fs = require('node:fs');
 
 process.env['CONSENSUS_LAB_SEPARATOR'] = '\\';
+const translated = (/** @type {unknown} */ file) =>
+  typeof file === 'string' || Buffer.isBuffer(file) ? String(file).replaceAll('\\', '/') : file;
 for (const name of ['openSync', 'readdirSync', 'mkdirSync', 'statSync', 'lstatSync']) {
   const call = fs[name];
-  // The program's paths are buffers.
-  fs[name] = (/** @type {unknown} */ file, /** @type {unknown[]} */ ...rest) =>
-    call(Buffer.isBuffer(file) ? String(file).replaceAll('\\', '/') : file, ...rest);
+  fs[name] = (/** @type {unknown} */ file, /** @type {unknown[]} */ ...rest) => call(translated(file), ...rest);
+}
+for (const name of ['renameSync', 'linkSync']) {
+  const call = fs[name];
+  fs[name] = (/** @type {unknown} */ from, /** @type {unknown} */ to) => call(translated(from), translated(to));
 }
