@@ -143,7 +143,8 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
   eachBrowser(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
     const { shows, ...stored } = release.json('store.json');
     const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
-    if (['b119abb5', '7db0c379', 'a918ec81', '0.3.0'].includes(release.name)) last.notices = [SKIPPED_LINES];
+    if (['b119abb5', '7db0c379', 'a918ec81', '0.3.0', '7689b741'].includes(release.name))
+      last.notices = [SKIPPED_LINES];
     const page = await openWithStorage(open, stored);
     await page.goto(url + PAGE);
     await continueStored(page);
