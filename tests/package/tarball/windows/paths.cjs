@@ -5,7 +5,7 @@ const fs = require('node:fs');
 process.env['CONSENSUS_LAB_SEPARATOR'] = '\\';
 const translated = (/** @type {unknown} */ file) =>
   typeof file === 'string' || Buffer.isBuffer(file) ? String(file).replaceAll('\\', '/') : file;
-for (const name of ['openSync', 'readdirSync', 'mkdirSync', 'statSync', 'lstatSync']) {
+for (const name of ['openSync', 'readdirSync', 'mkdirSync', 'statSync', 'lstatSync', 'rmSync']) {
   const call = fs[name];
   fs[name] = (/** @type {unknown} */ file, /** @type {unknown[]} */ ...rest) => call(translated(file), ...rest);
 }
