@@ -43,7 +43,7 @@ function remember(id) {
   byId('link').value = location.href;
 }
 
-/** A device founds a list only with a new id. With any other, it tries again until somebody who has the list is there. */
+/** A device founds a list only with a new id. With any other, it tries again until a peer that has the list is running. */
 async function join(id, isNew) {
   // Without this option, the values would be in databases with the default names.
   const store = (name) => indexedDbStore(`shopping-${id}-${name}`);

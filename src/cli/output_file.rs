@@ -57,7 +57,7 @@ impl OutputFile {
         Ok(Self { path: path.to_owned(), kind })
     }
 
-    /// What `text` would replace, which may be nothing. A file that has this very text loses nothing, whoever wrote it.
+    /// What `text` would replace, which may be nothing. A file that already has this text loses nothing, whatever its origin.
     fn earlier_output(&self, text: &str) -> Result<String, CallError> {
         if !self.path.is_file() || is_stream(&self.path) {
             return Ok(String::new());
